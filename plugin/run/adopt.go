@@ -48,7 +48,7 @@ func (a *Adopt) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ws.loaded = loaded.Source.WithoutFiles() // the file only selects and guards the cluster
+	ws.conn.loaded = loaded.Source.WithoutFiles() // the file only selects and guards the cluster
 	from := a.from
 	from.Manifest = loaded.Source.Manifests[0]
 	takeovers, err := addAdopted(ctx, ws, from)
@@ -89,7 +89,7 @@ func (a *Adopt) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if a.mayWrite() {
 		outcome, err = a.write(ctx, w)
 	}
-	if a.planned.needsAdvice(ctx, err) {
+	if a.conn.needsAdvice(ctx, err) {
 		w.result.Next = a.planned.suggestInspection(outcome)
 	}
 	return w.completeResult(ctx, a.planned, err), err
@@ -114,7 +114,7 @@ func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 		err = judgeOutcome(tx.outcome)
 	}
 	if err == nil {
-		w.result.TakenReleases, err = c.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
+		w.result.TakenReleases, err = c.ws.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
 	}
 	tx.journal.Finish(ctx)
 	if w.hasRunToEnd(ctx) {

@@ -48,23 +48,23 @@ func (a Adoption) source() string { return strings.TrimSpace(string(a.Tool) + " 
 
 // addAdopted adds the live objects of the other tool to a workspace. For Helm, it returns the takeover of the release.
 func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Takeover, error) {
-	key, err := ws.store.HashKey(ctx, false)
+	key, err := ws.conn.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
 	ws.hasher = state.NewHasher(key, err)
-	q := ws.lookup.NewRequest(target.Build, a.Manifest)
+	q := ws.conn.lookup.NewRequest(target.Build, a.Manifest)
 	// A manifest may collect objects from several namespaces. But releases of its own name are installations.
 	q.Built = &target.Built{FollowsNamespace: a.Name == a.Manifest}
 	if err := ws.findTarget(ctx, q); err != nil {
 		return nil, err
 	}
-	rec, err := ws.lookup.Place(ctx, ws.records[a.Manifest])
+	rec, err := ws.conn.lookup.Place(ctx, ws.records[a.Manifest])
 	if err != nil {
 		return nil, err
 	}
 	namespace := q.ContextNamespace // the other tool knows nothing about the record
-	if t := ws.targets[a.Manifest]; t.IsInstallation && q.Qualifier != nil {
+	if t := ws.conn.targets[a.Manifest]; t.IsInstallation && q.Qualifier != nil {
 		namespace = t.Namespace
 	}
 	objects, err := ws.objectsToAdopt(ctx, a, namespace)
@@ -113,8 +113,8 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 
 // objectsToAdopt reads the objects of the tool in the form in which they can be applied.
 func (ws *workspace) objectsToAdopt(ctx context.Context, a Adoption, namespace string) ([]object.Object, error) {
-	client := ws.client
-	keys, err := findAdoptable(ctx, ws.loader, client, a, namespace)
+	client := ws.conn.client
+	keys, err := findAdoptable(ctx, ws.conn.loader, client, a, namespace)
 	if err != nil {
 		return nil, err
 	}

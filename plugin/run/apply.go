@@ -60,7 +60,7 @@ func (a Apply) start(ctx context.Context) (*Apply, error) {
 	if a.own.Saved == nil || a.IsForbidden() {
 		return &a, nil
 	}
-	if err := a.own.Saved.check(ctx, planned); err != nil {
+	if err := a.own.Saved.check(ctx, planned.files, planned.Plan); err != nil {
 		a.refusalErr = err
 		a.obstacleErr = err
 	}
@@ -81,26 +81,26 @@ func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 
 // planWrites checks that the run may write the records of the files, and plans like diff.
 func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error) {
-	if err := f.loaded.NeedRecord(); err != nil && !o.DryRun {
+	if err := f.conn.loaded.NeedRecord(); err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := f.loaded.CheckMayPrune(f.records); err != nil && o.Plan.Prune {
+	if err := f.conn.loaded.CheckMayPrune(f.ws.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	if err := f.checkFrozen(ctx); err != nil && !o.DryRun {
+	if err := f.ws.checkFrozen(ctx); err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
+	if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
 		return nil, err
 	}
-	if err := f.placeRecords(ctx); err != nil {
+	if err := f.ws.placeRecords(ctx); err != nil {
 		return nil, err
 	}
 	p, err := f.plan(ctx, o.Plan)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.refuseFrozen(ctx, p.formerOwners); err != nil && !o.DryRun {
+	if err := f.conn.refuseFrozen(ctx, p.compared.formerOwners); err != nil && !o.DryRun {
 		return nil, fmt.Errorf("%s: %w", takesFrozenObject, err)
 	}
 	return p, nil
@@ -123,7 +123,7 @@ func (a *Apply) propose(p *Planned) {
 }
 
 func (a *Apply) findWork() proposal {
-	p := newProposal(a.current.comparison, a.options, "Apply these changes")
+	p := newProposal(a.current.compared, a.options, "Apply these changes")
 	for _, m := range a.current.Plan.Manifests {
 		if a.own.Atomic && followsInterruptedApply(m) { // the run may have to undo the writes of that apply
 			p.addWork(m.Name)
@@ -151,8 +151,8 @@ func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.Chang
 
 // replacePlan returns nil if the run may continue with a second plan.
 func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, changed *records.ChangedError) error {
-	first := a.current
-	since := preflight.ListDeployedSince(first.records, next.Plan)
+	first := a.planned
+	since := preflight.ListDeployedSince(first.ws.records, next.Plan)
 	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if err != nil && isConfirmed && !isLockedOut {
 		a.storeRejection(ctx, w, tx.held)
 	}
-	if a.planned.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
+	if a.conn.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
 		w.result.Next = a.planned.suggestInspection(tx.outcome)
 		if a.mayWrite() && !host.IsRefused(ctx, err) {
 			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, tx)
@@ -212,10 +212,10 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	}
 
 	// Store the intent, and keep what a rollback needs.
-	if err := p.ensureHashKeyForFiles(ctx, &w.result.Findings); err != nil {
+	if err := p.files.ensureHashKeyForFiles(ctx, p.compared, &w.result.Findings); err != nil {
 		return &transaction{}, err
 	}
-	tx := w.begin(ctx, p.comparison, describe)
+	tx := w.begin(ctx, p.compared, describe)
 	var back *undo
 	if a.own.Atomic {
 		back = prepareUndo(ctx, w, tx, p, describe)
@@ -240,14 +240,14 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.comparison, tx.journal.Histories())
-	w.warnAboutUnready(ctx, p.comparison, tx.outcome)
+	w.dropUnchangedSecrets(ctx, p.compared, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.compared, tx.outcome)
 	if runErr == nil || !a.own.Atomic {
-		w.updateFormerOwners(ctx, p.comparison, tx.outcome)
+		w.updateFormerOwners(ctx, p.compared, tx.outcome)
 	}
 	if err == nil {
-		w.confirmUnchanged(ctx, p.comparison, tx, describe)
-		err = p.renameMovedInstallations(ctx)
+		w.confirmUnchanged(ctx, p.compared, tx, describe)
+		err = p.compared.renameMovedInstallations(ctx)
 	}
 	return tx, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
 }
@@ -257,21 +257,21 @@ func finishApply(ctx context.Context, w *writer, p *Planned) error {
 	charts := p.files.releases()
 	taken, err := charts.FinishTakeovers(ctx, p.takeovers)
 	w.result.TakenReleases = taken
-	w.result.ChartNotes = charts.ListNotes(p.Plan, p.masker(w.options.ShowSecrets))
+	w.result.ChartNotes = charts.ListNotes(p.Plan, p.compared.ws.masker(w.options.ShowSecrets))
 	w.result.Texts = p.files.listTexts()
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 
 // finishUnchangedApply ends an apply that has nothing to write. It still runs the tests of the tazuna.yaml.
 func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe describer) error {
-	w.dropUnchangedSecrets(ctx, p.comparison, nil)
+	w.dropUnchangedSecrets(ctx, p.compared, nil)
 	if err := w.judgeUnchanged(p.Plan); err != nil {
 		return err
 	}
 	w.result.Texts = p.files.listTexts()
-	if err := newTester(w, p.comparison).runAll(ctx); err != nil {
+	if err := newTester(w, p.compared).runAll(ctx); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.comparison, &transaction{}, describe)
+	w.confirmUnchanged(ctx, p.compared, &transaction{}, describe)
 	return nil
 }

@@ -41,13 +41,13 @@ func warnAboutRolledBackFiles(ctx context.Context, lookup *records.Lookup, p *pl
 // readUndoneAhead starts the reads of warnAboutRolledBackFiles for the files that differ from their record.
 func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 	for _, r := range f.results {
-		rec := f.records[r.Manifest]
-		if rec == nil || rec.LastRun.Operation != OperationRollback || !f.loaded.Selected[r.Manifest] {
+		rec := f.ws.records[r.Manifest]
+		if rec == nil || rec.LastRun.Operation != OperationRollback || !f.conn.loaded.Selected[r.Manifest] {
 			continue
 		}
-		changes, err := state.Diff(rec, r.Objects, f.hasher)
+		changes, err := state.Diff(rec, r.Objects, f.ws.hasher)
 		if err == nil && len(changes) > 0 {
-			go f.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
+			go f.conn.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
 		}
 	}
 }
@@ -74,20 +74,20 @@ func (c *comparison) suggestRollbacks(ctx context.Context, tx *transaction) (com
 	if len(involved) == 0 {
 		return nil, nil
 	}
-	beside := c.records[involved[0]].Address()
-	series, readErr := c.readSeries(ctx, histories, beside, order...)
+	beside := c.ws.records[involved[0]].Address()
+	series, readErr := c.ws.readSeries(ctx, histories, beside, order...)
 	for name := range histories {
-		if _, isKnown := c.targets[name]; !isKnown && series.Has(name) {
+		if _, isKnown := c.conn.targets[name]; !isKnown && series.Has(name) {
 			beside.Manifest = name
-			c.targets[name] = c.lookup.Describe(ctx, beside)
+			c.conn.targets[name] = c.conn.lookup.Describe(ctx, beside)
 		}
 	}
 	manager := c.result.Planner.FieldManager
 	advice := series.Advise(involved, order, func(names []string) bool {
-		return len(c.targets.formatRollbacks(manager, rollback.Command{Manifests: names})) == 1
+		return len(c.conn.targets.formatRollbacks(manager, rollback.Command{Manifests: names})) == 1
 	})
 	if readErr != nil && len(advice.Commands) > 0 {
 		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", unreadSeries, readErr))
 	}
-	return c.targets.formatRollbacks(manager, advice.Commands...), advice.Notes
+	return c.conn.targets.formatRollbacks(manager, advice.Commands...), advice.Notes
 }

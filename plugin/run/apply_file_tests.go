@@ -15,7 +15,8 @@ import (
 
 // tester runs the tests of a tazuna.yaml.
 type tester struct {
-	planned  *comparison
+	conn     *connection
+	plan     *plan.Plan
 	observer Observer
 	// skips is set if the user has left objects out. The tests may need these objects.
 	skips bool
@@ -24,11 +25,11 @@ type tester struct {
 // newTester adds a note to the result if the tests don't run.
 func newTester(w *writer, c *comparison) tester {
 	skips := c.Plan.OmittedChanges() > 0
-	if skips && len(allTests(c.loaded)) > 0 {
+	if skips && len(allTests(c.conn.loaded)) > 0 {
 		w.result.Findings.Add(plan.Note(plan.TypeReadiness,
 			"tests don't run, because they may need the objects that aren't selected"))
 	}
-	return tester{planned: c, observer: w.observer, skips: skips}
+	return tester{conn: c.conn, plan: c.Plan, observer: w.observer, skips: skips}
 }
 
 // fileTests returns the tests of the tazuna.yaml itself. They run after all manifests.
@@ -66,7 +67,7 @@ func (t tester) compile(tests []config.Test) ([]*filetest.Test, error) {
 }
 
 func (t tester) runAll(ctx context.Context) error {
-	tests, err := t.compile(allTests(t.planned.loaded))
+	tests, err := t.compile(allTests(t.conn.loaded))
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,7 @@ func (t tester) runAll(ctx context.Context) error {
 // run runs the tests in order until one fails.
 func (t tester) run(ctx context.Context, tests []*filetest.Test) error {
 	for _, test := range tests {
-		if err := test.Run(ctx, t.planned.client, t.planned.loader.Clock); err != nil {
+		if err := test.Run(ctx, t.conn.client, t.conn.loader.Clock); err != nil {
 			return err
 		}
 		t.observer.TestPassed(test.String())
@@ -88,9 +89,9 @@ func (t tester) run(ctx context.Context, tests []*filetest.Test) error {
 // Deletions wait for the tests, except for a test that waits for a deletion.
 func (t tester) addGates(gates map[string]apply.Gate) (names []string, err error) {
 	byGate := map[string][]config.Test{}
-	for _, test := range fileTests(t.planned.loaded) {
+	for _, test := range fileTests(t.conn.loaded) {
 		name := order.GateTests
-		if slices.ContainsFunc(t.planned.Plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(test, o) }) {
+		if slices.ContainsFunc(t.plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(test, o) }) {
 			name = order.GateLastTests
 		}
 		byGate[name] = append(byGate[name], test)

@@ -16,31 +16,33 @@ import (
 // newDescriber describes an apply of the files. It asks git for their commit when it is first called.
 // planDigest identifies a saved plan.
 func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
-	findCommit := sync.OnceValue(func() journal.Commit { return p.findCommit(ctx, p.files.results, remarks) })
-	dependencies := p.loaded.File.Dependencies()
+	f := p.files
+	findCommit := sync.OnceValue(func() journal.Commit { return f.conn.findCommit(ctx, f.results, remarks) })
+	dependencies := f.conn.loaded.File.Dependencies()
 	return func(m plan.Manifest) journal.Intent {
-		charts := p.files.releases()
-		it := p.newIntent(m)
+		charts := f.releases()
+		it := p.compared.newIntent(m)
 		it.SetCommit(findCommit())
 		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
 		it.Record.PlanDigest = planDigest
 		if it.Record.DefaultNamespace != "" {
-			it.Record.NamespaceOrigin = p.targets[m.Name].NamespaceOrigin
+			it.Record.NamespaceOrigin = f.conn.targets[m.Name].NamespaceOrigin
 		}
-		it.Record.IgnoredNamespace = preflight.FindIgnoredNamespace(p.targets[m.Name].TypedNamespace, p.findInput(m.Name).Objects)
-		it.Record.Source = p.loaded.IdentifySource(m.Name)
+		typed := f.conn.targets[m.Name].TypedNamespace
+		it.Record.IgnoredNamespace = preflight.FindIgnoredNamespace(typed, f.ws.findInput(m.Name).Objects)
+		it.Record.Source = f.conn.loaded.IdentifySource(m.Name)
 		it.Record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
 		it.Revision.FilesDigest = digestFiles(p.Plan, m.Name)
-		it.Revision.Overrides = p.files.describeOverrides(m.Name)
+		it.Revision.Overrides = f.describeOverrides(m.Name)
 		it.Revision.Settings.DeleteHooks = it.Record.DeleteHooks
-		it.Revision.Settings.Rules = p.files.encodeOwnRules()
+		it.Revision.Settings.Rules = f.encodeOwnRules()
 		it.Revision.Settings.DependsOn = dependencies[m.Name]
-		it.Revision.Settings.FileImages = p.files.describeFileImages(m.Name)
+		it.Revision.Settings.FileImages = f.describeFileImages(m.Name)
 		it.ResetsSecretHistory = true
-		it.TakenOver = rollback.ListTakenOver(p.Plan, m, p.newHasherForLive())
+		it.TakenOver = rollback.ListTakenOver(p.Plan, m, f.ws.newHasherForLive())
 		for _, t := range p.takeovers {
 			if t.Manifest == m.Name {
-				revision, entries := t.Revision(p.newHasherForLive())
+				revision, entries := t.Revision(f.ws.newHasherForLive())
 				it.FromHelm = append(it.FromHelm, journal.Import{Revision: revision, Entries: entries})
 			}
 		}
@@ -69,5 +71,5 @@ func (f *builtFiles) encodeOwnRules() string {
 	if len(own.Rules())+len(own.ByHandManagers) == 0 {
 		return ""
 	}
-	return mask.Masker{Secrets: f.hasher.Secrets}.Scrub(string(own.Encode()))
+	return mask.Masker{Secrets: f.ws.hasher.Secrets}.Scrub(string(own.Encode()))
 }

@@ -64,8 +64,8 @@ func countRejected(p *plan.Plan, manifest string) (count int) {
 
 // storeRejectedRevision only writes the history. The record still describes the release that is live.
 func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan.Manifest, it journal.Intent) error {
-	w.askForUsername(ctx, c.client)
-	if err := w.lockRecords(ctx, c.connection, m); err != nil {
+	w.askForUsername(ctx, c.conn.client)
+	if err := w.lockRecords(ctx, c.conn, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)
@@ -73,6 +73,6 @@ func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan
 	if err != nil {
 		return err
 	}
-	rev := w.signRevision(c, it.Revision, w.findUsername(ctx, c.client))
+	rev := w.signRevision(c, it.Revision, w.findUsername(ctx, c.conn.client))
 	return past.Reject(ctx, rev, countRejected(c.Plan, m.Name))
 }

@@ -18,10 +18,10 @@ func writeFiles(ctx context.Context, w *writer, tx *transaction, p *Planned, inq
 	g := applyGates{
 		hooks:  chartHooks{writer: w, tx: tx, results: p.files.results},
 		hooked: p.files.releases().ToHook(p.Plan),
-		tests:  newTester(w, p.comparison),
+		tests:  newTester(w, p.compared),
 		noWait: w.options.Apply.NoWait,
 	}
-	s, err := g.newSchedule(p.loaded)
+	s, err := g.newSchedule(p.compared.conn.loaded)
 	if err != nil {
 		tx.markEnd(apply.Result{})
 		return err

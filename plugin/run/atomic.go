@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -30,17 +31,32 @@ func checkAtomic(p *plan.Plan) error {
 // undo is the rollback of --atomic. It returns to the start of an apply, under the locks and in the revisions of
 // that apply.
 type undo struct {
-	writer   *writer
-	tx       *transaction
-	applied  *Planned
-	describe describer
+	writer  *writer
+	tx      *transaction
+	conn    *connection
+	applied *comparison
+	// before has the records from before the apply.
+	before    map[string]*state.Record
+	charts    releases.Set
+	takeovers []releases.Takeover
+	describe  describer
 	// interrupted has the earlier runs that are undone too, by manifest.
 	interrupted map[string]*rollback.Interrupted
 }
 
 // prepareUndo must be called before the first write of the apply.
 func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *Planned, describe describer) *undo {
-	return &undo{writer: w, tx: tx, applied: p, describe: describe, interrupted: findInterrupted(ctx, tx)}
+	return &undo{
+		writer:      w,
+		tx:          tx,
+		conn:        p.files.conn,
+		applied:     p.compared,
+		before:      tx.records,
+		charts:      p.files.releases(),
+		takeovers:   p.takeovers,
+		describe:    describe,
+		interrupted: findInterrupted(ctx, tx),
+	}
 }
 
 // rollBack returns the failure of the apply, with the result of its rollback.
@@ -51,7 +67,7 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	switch {
 	case outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", runErr)
-	case !hasWrites && len(p.files.releases().ListHookObjects(p.Plan)) > 0:
+	case !hasWrites && len(u.charts.ListHookObjects(p.Plan)) > 0:
 		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", runErr)
 	case !hasWrites:
 		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", runErr)
@@ -74,11 +90,11 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 // noteUnfinishedTakeovers names the way back to Helm. A rollback restores the values of fields, but not their owners.
 func (u *undo) noteUnfinishedTakeovers() {
 	written := u.tx.outcome.FindWritten()
-	for _, t := range u.applied.takeovers {
+	for _, t := range u.takeovers {
 		if !t.ConflictsWithHelm(written) {
 			continue
 		}
-		command := u.applied.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
+		command := u.conn.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
 		u.tx.remarks.Add(plan.Note(plan.TypeHelmRelease,
 			"Helm still lists release %s, but helm upgrade now conflicts with the fields of manifest %s. "+
 				"Apply again to finish the takeover. To hand the manifest back to Helm, run: %s",
@@ -93,14 +109,14 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 		Written:     u.tx.outcome.FindWritten(),
 		Undone:      map[object.Ref]bool{},
 		Interrupted: u.interrupted,
-		Before:      p.records,
+		Before:      u.before,
 		FromHelm:    map[object.Ref]state.Entry{},
-		Hasher:      p.newHasherForUndo(),
+		Hasher:      p.ws.newHasherForUndo(),
 	}
 	for _, o := range u.tx.outcome.Objects {
 		failed.Undone[o.Ref] = o.IsUndone
 	}
-	for _, t := range p.takeovers {
+	for _, t := range u.takeovers {
 		_, entries := t.Revision(failed.Hasher)
 		for _, e := range entries {
 			failed.FromHelm[e.Key.Ref()] = e
@@ -126,13 +142,13 @@ func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	if err != nil {
 		return err
 	}
-	outcome, err := u.writeObjects(ctx, p.comparison)
+	outcome, err := u.writeObjects(ctx, p.compared)
 	if err != nil {
 		return err
 	}
 
 	// Compare them with the cluster again, and record the result.
-	remaining, err := p.findRemaining(ctx, u.tx.held)
+	remaining, err := p.compared.findRemaining(ctx, u.tx.held)
 	start.Lost = slices.Concat(start.Lost, listKept(outcome), remaining)
 	if ctx.Err() == nil {
 		isProven := err == nil && len(remaining) == 0
@@ -141,7 +157,7 @@ func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	if err != nil {
 		return err
 	}
-	if err := explainUndoFailure(p.Plan, outcome); err != nil {
+	if err := explainUndoFailure(p.compared.Plan, outcome); err != nil {
 		return err
 	}
 	return u.deleteNewRecords(ctx, start.Outliving)
@@ -155,7 +171,7 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 		if u.tx.held[m.Name] == nil {
 			continue // the apply didn't write it
 		}
-		rec, err := applied.store.Read(ctx, m.Record.Address())
+		rec, err := u.conn.store.Read(ctx, m.Record.Address())
 		if err != nil {
 			return nil, err
 		}
@@ -165,23 +181,23 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 			way.keepers = append(way.keepers, u.tx.keepers[m.Name])
 		}
 	}
-	p, err := way.planToStart(ctx, applied.connection, start)
+	p, err := way.planToStart(ctx, u.conn, start)
 	if err != nil {
 		return nil, err
 	}
-	u.tx.remarks.Add(p.remarks.Notes()...)
+	u.tx.remarks.Add(p.compared.ws.remarks.Notes()...)
 	return p, nil
 }
 
 func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, error) {
-	graph, err := order.ForPlan(c.Plan.Objects, c.rules)
+	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
 	if err != nil {
 		return apply.Result{}, err
 	}
 	executor := u.writer.newUndoExecutor(u.tx, c)
 	executor.EarlierMetadata = map[string]state.Metadata{}
 	for name := range u.tx.held {
-		executor.EarlierMetadata[name] = u.applied.records[name].Metadata
+		executor.EarlierMetadata[name] = u.before[name].Metadata
 	}
 	outcome, err := u.writer.runExecutor(ctx, executor, c, graph)
 	if err != nil {
@@ -199,7 +215,7 @@ func (u *undo) saveResult(ctx context.Context, result string) error {
 		if session == nil {
 			continue
 		}
-		session.Describe(restoreRunInfo(u.describe(m), u.applied.records[m.Name], result))
+		session.Describe(restoreRunInfo(u.describe(m), u.before[m.Name], result))
 		if !u.keepsInterruptedRollback(m) { // otherwise its objects still have two versions
 			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
 		}
@@ -236,10 +252,10 @@ func (u *undo) deleteNewRecords(ctx context.Context, outliving []plan.Leftover) 
 	for name, session := range u.tx.held {
 		earlier := u.interrupted[name]
 		isFromInterrupted := earlier != nil && len(earlier.Before.Entries) == 0
-		if u.applied.records[name].Exists && !isFromInterrupted {
+		if u.before[name].Exists && !isFromInterrupted {
 			continue
 		}
-		u.applied.forgetOutliving(name, session, outliving)
+		u.conn.forgetOutliving(name, session, outliving)
 		created = append(created, name)
 	}
 	_, _, err := u.tx.journal.DeleteRecords(ctx, created)

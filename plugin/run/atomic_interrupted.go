@@ -59,7 +59,7 @@ func (c *comparison) findUndeployed(
 	if found == nil || len(found.Changed) == 0 {
 		return nil, nil
 	}
-	found.Live, err = c.readLive(ctx, found.ToRead())
+	found.Live, err = c.conn.readLive(ctx, found.ToRead())
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (c *comparison) findUndeployed(
 
 // isDeployed reports whether an interrupted run has written all its objects, and they are ready now.
 func (c *comparison) isDeployed(ctx context.Context, m plan.Manifest, earlier *rollback.Interrupted) (bool, error) {
-	wanted, isComplete := earlier.ListLastObjects(c.Plan, c.hasher.Key)
+	wanted, isComplete := earlier.ListLastObjects(c.Plan, c.ws.hasher.Key)
 	if !isComplete {
 		return false, nil
 	}

@@ -39,12 +39,12 @@ func (h chartHooks) run(
 	}
 	c := h.tx.planned
 	options := h.writer.options
-	runner := c.newHookRunner(manifest, options.Apply)
+	runner := c.ws.newHookRunner(manifest, options.Apply)
 	runner.Cluster = h.tx.client
 	runner.Lock = session
 	runner.Report = report
 	runner.Done = h.writer.observer.HookDone
-	runner.Masker = new(c.masker(options.ShowSecrets))
+	runner.Masker = new(c.ws.masker(options.ShowSecrets))
 	runner.Spared = c.Plan.SparedHooks
 	if options.FollowsHookLogs {
 		runner.FollowLog = h.followHookLog
@@ -93,25 +93,25 @@ func (h chartHooks) restoreShared(
 }
 
 func (ws *workspace) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
-	namespace := cmp.Or(ws.findInput(manifest).DefaultNamespace, ws.targets[manifest].Namespace)
+	namespace := cmp.Or(ws.findInput(manifest).DefaultNamespace, ws.conn.targets[manifest].Namespace)
 	policy.WaitRules = ws.rules.WaitRules
 	return hooks.Runner{
-		Cluster:   ws.client,
-		Clock:     ws.loader.Clock,
+		Cluster:   ws.conn.client,
+		Clock:     ws.conn.loader.Clock,
 		Manifest:  manifest,
 		Record:    ws.records[manifest],
 		Namespace: namespace,
 		Policy:    policy,
-		Logs:      ws.client,
+		Logs:      ws.conn.client,
 		Hasher:    ws.hasher,
-		Labels:    ws.findOwnLabels(ws.records[manifest]),
+		Labels:    ws.conn.findOwnLabels(ws.records[manifest]),
 	}
 }
 
 // planHookDeletions passes the objects that the policies of hooks would delete through the gate.
 func (c *comparison) planHookDeletions(ctx context.Context, hooked []releases.Hooked) error {
-	newGate := sync.OnceValue(func() deletion.Gate { return c.result.Planner.NewGate(c.result.Pods, c.inputs) })
+	newGate := sync.OnceValue(func() deletion.Gate { return c.result.Planner.NewGate(c.result.Pods, c.ws.inputs) })
 	return releases.VisitHooks(hooked, func(manifest, release string, h helm.Hook) error {
-		return c.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), c.Plan, release, h)
+		return c.ws.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), c.Plan, release, h)
 	})
 }

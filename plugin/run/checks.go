@@ -24,7 +24,7 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	f.releases().WarnAboutOthers(p)
 	p.Findings.Add(input.ListUnusedValues(f.results)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
-	warnAboutRolledBackFiles(ctx, f.lookup, p)
+	warnAboutRolledBackFiles(ctx, f.conn.lookup, p)
 	replaced := preflight.ListReplaced(p)
 	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {
@@ -35,8 +35,8 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	p.Findings.Add(namespaces.Warn()...)
 
 	hasConflict := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
-	if hasConflict && len(f.records) == 0 {
-		f.remarks.Add(plan.Note(plan.TypeComparison,
+	if hasConflict && len(f.ws.records) == 0 {
+		f.ws.remarks.Add(plan.Note(plan.TypeComparison,
 			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
 	}
 }
@@ -51,7 +51,7 @@ func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.De
 	}
 	heads := preflight.OlderHeads{}
 	for commit := range commits {
-		head, isOlder, err := git.FindOlderHead(ctx, listInputs(f.loaded.File, f.results), commit)
+		head, isOlder, err := git.FindOlderHead(ctx, listInputs(f.conn.loaded.File, f.results), commit)
 		if err != nil {
 			klog.V(2).InfoS("the order of the commits is unknown", "error", err)
 		}
@@ -81,10 +81,10 @@ func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
 // explainsImage reports whether a run needs no --image for a name. Either it has looked up the deployed image, or the
 // files now have that image.
 func (f *builtFiles) explainsImage(manifest, name string) bool {
-	if f.loaded.UsesDeployedImages() {
+	if f.conn.loaded.UsesDeployedImages() {
 		return true
 	}
-	project := images.NewProject(f.records, nil)
+	project := images.NewProject(f.ws.records, nil)
 	return slices.ContainsFunc(f.results, func(r build.Result) bool {
 		return r.Manifest == manifest && project.HasRecordedVersions(r, name)
 	})
@@ -93,16 +93,16 @@ func (f *builtFiles) explainsImage(manifest, name string) bool {
 func (f *builtFiles) describeNamespaces(p *plan.Plan, allowsMove bool) preflight.Namespaces {
 	n := preflight.Namespaces{
 		Plan:          p,
-		Inputs:        f.inputs,
-		Targets:       f.targets,
+		Inputs:        f.ws.inputs,
+		Targets:       f.conn.targets,
 		Sources:       map[string]string{},
 		HasPlainFiles: map[string]bool{},
 		AllowsMove:    allowsMove,
 	}
 	for _, in := range n.Inputs {
-		declared, _ := f.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type
+		declared, _ := f.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type
 		n.HasPlainFiles[in.Manifest] = declared.Type == "yaml" || declared.Type == "kustomize"
-		n.Sources[in.Manifest] = f.loaded.IdentifySource(in.Manifest)
+		n.Sources[in.Manifest] = f.conn.loaded.IdentifySource(in.Manifest)
 	}
 	return n
 }

@@ -14,7 +14,8 @@ import (
 
 // comparison is a plan with the workspace that it was made from.
 type comparison struct {
-	*workspace
+	conn *connection
+	ws   *workspace
 	Plan *plan.Plan
 	// result plans single objects of Plan again.
 	result planner.Result
@@ -26,65 +27,65 @@ type comparison struct {
 func (ws *workspace) preparePlanner(policy planner.Policy) planner.Planner {
 	policy.Rules = ws.rules
 	policy.HandsOver = true
-	policy.IsPreview = ws.store.IsPreview
+	policy.IsPreview = ws.conn.store.IsPreview
 	if policy.Prune && policy.ChangeNamespace {
 		ws.includeUnclearEntries()
 	}
 	settings := planner.Planner{
-		Cluster:      ws.newQuotaClient(ws.newSecretKeepers()),
+		Cluster:      ws.conn.newQuotaClient(ws.newSecretKeepers()),
 		Policy:       policy,
 		Hasher:       ws.hasher,
-		ToolVersion:  ws.loader.Version,
+		ToolVersion:  ws.conn.loader.Version,
 		Claims:       ws.readClaims(),
-		Settings:     ws.settings,
-		FindHeldBack: ws.findHeldBack,
+		Settings:     ws.conn.settings,
+		FindHeldBack: ws.conn.findHeldBack,
 	}
-	settings.NewMoveCommand = ws.newMoveCommand
-	if ws.loader.NewClaimsPreview != nil {
-		settings.PreviewClaims = ws.loader.NewClaimsPreview(ws.loaded.Defaults())
+	settings.NewMoveCommand = ws.conn.newMoveCommand
+	if ws.conn.loader.NewClaimsPreview != nil {
+		settings.PreviewClaims = ws.conn.loader.NewClaimsPreview(ws.conn.loaded.Defaults())
 	}
 	return settings
 }
 
-func (ws *workspace) newMoveCommand(manifest string) shell.Command {
-	inDefaultHome := ws.targets[manifest]
+func (conn *connection) newMoveCommand(manifest string) shell.Command {
+	inDefaultHome := conn.targets[manifest]
 	inDefaultHome.Home = ""
-	return inDefaultHome.MoveCommand(ws.store.Home)
+	return inDefaultHome.MoveCommand(conn.store.Home)
 }
 
-func (ws *workspace) findHeldBack(
+func (conn *connection) findHeldBack(
 	ctx context.Context, p *plan.Plan, live *pods.Reader,
 ) (map[*plan.Object]plan.Hold, error) {
-	return effects.Finder{Cluster: ws.client, Pods: live}.FindHeldBack(ctx, p)
+	return effects.Finder{Cluster: conn.client, Pods: live}.FindHeldBack(ctx, p)
 }
 
 // compare plans the objects of the inputs, and the work on their records.
 func (ws *workspace) compare(
 	ctx context.Context, settings planner.Planner, inputs []planner.Input,
 ) (*comparison, error) {
-	if err := ws.checkHome(ctx, inputs); err != nil {
+	if err := ws.conn.checkHome(ctx, inputs); err != nil {
 		return nil, err
 	}
 	result, err := settings.Plan(ctx, inputs)
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.ClusterFlags = ws.lookup.ClusterFlags()
+	result.Plan.ClusterFlags = ws.conn.lookup.ClusterFlags()
 	wantsPruning := settings.Prune || settings.WhyUnpruned != ""
-	ws.announceStrays(result.Plan, wantsPruning)
+	ws.conn.announceStrays(result.Plan, wantsPruning)
 	announceKilledRenames(result.Plan)
 	owners, err := ws.readFormerOwners(ctx, result.Plan)
 	if err != nil {
 		return nil, err
 	}
 	warnAboutFreezes(result.Plan, owners)
-	return &comparison{workspace: ws, Plan: result.Plan, result: *result, formerOwners: owners}, ctx.Err()
+	return &comparison{conn: ws.conn, ws: ws, Plan: result.Plan, result: *result, formerOwners: owners}, ctx.Err()
 }
 
 // completePlan gives the plan the remarks and the secret values that the workspace has collected.
 func (c *comparison) completePlan() {
-	c.Plan.Hide(c.liveSecrets)
-	c.Plan.PrependFindings(slices.Concat(c.loader.Findings, c.remarks))
+	c.Plan.Hide(c.ws.liveSecrets)
+	c.Plan.PrependFindings(slices.Concat(c.conn.loader.Findings, c.ws.remarks))
 }
 
 // announceKilledRenames plans to finish the renames that an earlier run has begun.
@@ -100,6 +101,6 @@ func announceKilledRenames(p *plan.Plan) {
 // it over, so the records are read again.
 func (c *comparison) replan(ctx context.Context, o *plan.Object) (*plan.Object, error) {
 	result := c.result
-	result.Planner.Claims = c.readClaims()
+	result.Planner.Claims = c.ws.readClaims()
 	return result.Replan(ctx, o)
 }

@@ -4,7 +4,7 @@ import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 
 // newRestoringPolicy returns the policy for comparing earlier objects with the cluster.
 func (c *comparison) newRestoringPolicy() planner.Policy {
-	policy := c.undo.Plan
+	policy := c.conn.undo.Plan
 	policy.Refresh = true
 	policy.Restores = true
 	policy.RecreateRuns = c.result.Planner.RecreateRuns

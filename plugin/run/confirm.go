@@ -16,7 +16,7 @@ import (
 func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *transaction, describe describer) {
 	hasSeenReady := !w.options.Apply.NoWait && (written.outcome.HasStarted || !c.Plan.HasUnready())
 	for _, m := range c.Plan.Manifests {
-		if written.held[m.Name] != nil || m.Record == nil || c.omitsOpenWork(m.Name) {
+		if written.held[m.Name] != nil || m.Record == nil || omitsOpenWork(c.Plan, m.Name) {
 			continue
 		}
 		last := m.Record.LastRun
@@ -35,16 +35,16 @@ func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *t
 }
 
 // omitsOpenWork reports whether the user's selection omits an object of a manifest that differs or is awaited.
-func (c *comparison) omitsOpenWork(manifest string) bool {
+func omitsOpenWork(p *plan.Plan, manifest string) bool {
 	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == manifest }
-	return c.Plan.Partial(manifest) || slices.ContainsFunc(c.Plan.Omitted, isAwaited)
+	return p.Partial(manifest) || slices.ContainsFunc(p.Omitted, isAwaited)
 }
 
 func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
 	switch m.Record.LastRun.Result {
 	case state.ResultRunning:
-		return !c.store.IsRunning(ctx, m.Record.Address())
+		return !c.conn.store.IsRunning(ctx, m.Record.Address())
 	case state.ResultFailed, state.ResultPartial:
 		return slices.ContainsFunc(c.Plan.Objects, isAwaited)
 	}
@@ -55,7 +55,7 @@ func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 func (w *writer) confirm(
 	ctx context.Context, c *comparison, m plan.Manifest, seen []apply.ObjectResult, describe describer,
 ) error {
-	if err := w.lockRecords(ctx, c.connection, m); err != nil {
+	if err := w.lockRecords(ctx, c.conn, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)

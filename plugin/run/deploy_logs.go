@@ -22,7 +22,7 @@ const deployLogLines = 200
 // podsWithLogs lists the Pods of the plan's objects that ask for kapp's deploy-logs.
 func (w *writer) podsWithLogs(ctx context.Context, c *comparison) []readiness.Pod {
 	var all []readiness.Pod
-	live := pods.NewReader(c.client)
+	live := pods.NewReader(c.conn.client)
 	for _, o := range c.Plan.Objects {
 		if !w.options.Apply.CollectLogs || ctx.Err() != nil {
 			continue
@@ -32,7 +32,7 @@ func (w *writer) podsWithLogs(ctx context.Context, c *comparison) []readiness.Po
 			continue
 		}
 		gvk := o.Desired.GVK()
-		body, err := c.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
+		body, err := c.conn.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
 		found, readErr := live.Find(ctx, &unstructured.Unstructured{Object: body})
 		if err == nil {
 			err = readErr
@@ -55,8 +55,8 @@ func (w *writer) readLogs(ctx context.Context, c *comparison, before []readiness
 	for _, o := range c.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body)
 	}
-	live := pods.NewReader(c.client)
-	reader := podlog.NewReader(c.client, c.masker(w.options.ShowSecrets).With(bodies...))
+	live := pods.NewReader(c.conn.client)
+	reader := podlog.NewReader(c.conn.client, c.ws.masker(w.options.ShowSecrets).With(bodies...))
 	for _, pod := range all {
 		modes := []string{"", "for-new", "for-new-or-existing"}
 		if slices.ContainsFunc(before, func(old readiness.Pod) bool { return old.GetUID() == pod.GetUID() }) {

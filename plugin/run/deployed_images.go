@@ -58,16 +58,16 @@ func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *
 }
 
 // checkMovedImages refuses a plan that gives the image of the files to a workload of another manifest.
-func checkMovedImages(p *Planned) error {
-	if !p.loaded.UsesDeployedImages() {
+func (f *builtFiles) checkMovedImages(p *plan.Plan) error {
+	if !f.conn.loaded.UsesDeployedImages() {
 		return nil
 	}
 	overrides := map[string][]override.Item{}
-	for _, r := range p.files.results {
+	for _, r := range f.results {
 		overrides[r.Manifest] = r.Overrides
 	}
-	for _, o := range p.Plan.Objects {
-		if o.Op == plan.OpNone || !hasMovedTo(p.records[o.Manifest], o) {
+	for _, o := range p.Objects {
+		if o.Op == plan.OpNone || !hasMovedTo(f.ws.records[o.Manifest], o) {
 			continue
 		}
 		if err := images.CheckMoved(o.Live, o.Desired.Body, overrides[o.Manifest]); err != nil {

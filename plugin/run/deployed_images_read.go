@@ -20,20 +20,20 @@ import (
 
 // readDeployedImages returns the images of the selected manifests, if a flag or the tazuna.yaml asks for them.
 func readDeployedImages(ctx context.Context, ws *workspace) (deployedImages, error) {
-	if !ws.loaded.UsesDeployedImages() {
+	if !ws.conn.loaded.UsesDeployedImages() {
 		return deployedImages{}, nil
 	}
 	d := deployedImages{choice: images.Choice{
 		Typed:  sets.New[string](),
-		Keeps:  ws.loaded.KeepsImages(),
-		From:   ws.loaded.Source.ImagesFrom,
+		Keeps:  ws.conn.loaded.KeepsImages(),
+		From:   ws.conn.loaded.Source.ImagesFrom,
 		Own:    map[string]images.Overrides{},
 		Source: map[string]images.Overrides{},
 	}}
-	for _, item := range ws.loaded.Overrides.Images.Items() {
+	for _, item := range ws.conn.loaded.Overrides.Images.Items() {
 		d.choice.Typed.Insert(item.Key)
 	}
-	err := d.read(ctx, ws, slice.Filter(slices.Sorted(maps.Keys(ws.records)), ws.isSelected))
+	err := d.read(ctx, ws, slice.Filter(slices.Sorted(maps.Keys(ws.records)), ws.conn.isSelected))
 	return d, err
 }
 
@@ -42,7 +42,7 @@ func (conn *connection) isSelected(manifest string) bool { return conn.loaded.Se
 // read adds the images of manifests.
 func (d *deployedImages) read(ctx context.Context, ws *workspace, names []string) error {
 	awaitOwn := cluster.ReadAhead(func() (map[string]images.Overrides, error) {
-		return ws.readOwnOverrides(ctx, names, ws.records)
+		return ws.conn.readOwnOverrides(ctx, names, ws.records)
 	})
 	if err := d.readSource(ctx, ws, names); err != nil {
 		return err
@@ -60,7 +60,7 @@ func (d *deployedImages) readSource(ctx context.Context, ws *workspace, names []
 	if d.choice.From == "" {
 		return nil
 	}
-	found, err := ws.openImageSource(ctx).read(ctx, names)
+	found, err := ws.conn.openImageSource(ctx).read(ctx, names)
 	if err != nil {
 		return fmt.Errorf("--images-from %s: %w", d.choice.From, err)
 	}
@@ -165,17 +165,17 @@ func (conn *connection) readOverrides(
 // completeImages reads the other manifests whose overrides matter, which only a build shows. It reports whether that
 // adds an image.
 func (f *builtFiles) completeImages(ctx context.Context) (bool, error) {
-	if f.saved != nil || !f.loaded.UsesDeployedImages() {
+	if f.saved != nil || !f.conn.loaded.UsesDeployedImages() {
 		return false, nil
 	}
 	d := &f.images
 	before := d.list
-	sharing := slice.Reject(sets.List(images.ListSharing(f.results)), f.isSelected)
-	if err := d.read(ctx, f.workspace, sharing); err != nil {
+	sharing := slice.Reject(sets.List(images.ListSharing(f.results)), f.conn.isSelected)
+	if err := d.read(ctx, f.ws, sharing); err != nil {
 		return false, err
 	}
 	if slices.ContainsFunc(f.results, f.lacksSourceRecord) { // Choice.Check then asks the other manifests
-		if err := d.readSource(ctx, f.workspace, slices.Sorted(maps.Keys(f.records))); err != nil {
+		if err := d.readSource(ctx, f.ws, slices.Sorted(maps.Keys(f.ws.records))); err != nil {
 			return false, err
 		}
 	}
@@ -189,12 +189,12 @@ func (f *builtFiles) completeImages(ctx context.Context) (bool, error) {
 }
 
 func (f *builtFiles) lacksSourceRecord(r build.Result) bool {
-	return f.isSelected(r.Manifest) && f.images.choice.Source[r.Manifest].Result == "" && len(images.ListFromFiles(r)) > 0
+	return f.conn.isSelected(r.Manifest) && f.images.choice.Source[r.Manifest].Result == "" && len(images.ListFromFiles(r)) > 0
 }
 
 // inheritImages gives new workloads the overrides of other manifests.
 func (f *builtFiles) inheritImages(ctx context.Context) error {
-	all := maps.Clone(f.records)
+	all := maps.Clone(f.ws.records)
 	f.findRemovedManifests(ctx)
 	for _, m := range f.removed {
 		all[m.record.Manifest] = m.record
@@ -202,7 +202,7 @@ func (f *builtFiles) inheritImages(ctx context.Context) error {
 	project := images.NewProject(all, f.results)
 	var inheritances []images.Inheritance
 	for _, r := range f.results {
-		if f.isSelected(r.Manifest) {
+		if f.conn.isSelected(r.Manifest) {
 			inheritances = append(inheritances, project.ListInheritances(r)...)
 		}
 	}
@@ -212,7 +212,7 @@ func (f *builtFiles) inheritImages(ctx context.Context) error {
 	for _, in := range inheritances {
 		donors.Insert(in.Donors...)
 	}
-	known, err := f.readOwnOverrides(ctx, sets.List(donors.Difference(sets.KeySet(choice.Own))), all)
+	known, err := f.conn.readOwnOverrides(ctx, sets.List(donors.Difference(sets.KeySet(choice.Own))), all)
 	if err != nil {
 		return err
 	}

@@ -145,7 +145,7 @@ func (d *Destroy) Execute(ctx context.Context, observer Observer) (*Result, erro
 	if d.mayWrite() {
 		outcome, err = d.write(ctx, w)
 	}
-	if d.planned.needsAdvice(ctx, err) {
+	if d.conn.needsAdvice(ctx, err) {
 		w.result.Next = d.planned.suggestInspection(outcome)
 	}
 	return w.completeResult(ctx, d.planned, err), err
@@ -164,7 +164,7 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// Store the intent, and delete the objects between their hooks.
-	tx := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Findings)))
+	tx := w.begin(ctx, c, describeDestroy(c, d.charts, c.conn.findCommit(ctx, d.charts, &w.result.Findings)))
 	defer tx.journal.Finish(ctx)
 	hooks := chartHooks{writer: w, tx: tx, results: d.charts}
 	if err := w.writeObjects(ctx, tx, scheduleDeletions(c, hooks)); err != nil {
@@ -182,7 +182,7 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 
 // describeDestroy describes a destroy for the records that outlast it.
 func describeDestroy(c *comparison, results []build.Result, head journal.Commit) describer {
-	charts := c.newReleases(results)
+	charts := c.ws.newReleases(results)
 	return func(m plan.Manifest) journal.Intent {
 		it := c.newIntent(m)
 		it.SetCommit(head)
@@ -208,5 +208,5 @@ func chooseRemainingNamespace(m plan.Manifest) string {
 
 // SuggestHelm is records.Lookup.SuggestHelm for a result of Unrecorded.
 func (d *Destroy) SuggestHelm(ctx context.Context, rec *state.Record) string {
-	return d.planned.lookup.SuggestHelm(ctx, rec.Manifest)
+	return d.conn.lookup.SuggestHelm(ctx, rec.Manifest)
 }

@@ -28,7 +28,7 @@ type claimOwners map[object.Ref]object.Ref
 func addOwnedClaims(ctx context.Context, ws *workspace) (claimOwners, error) {
 	owners := claimOwners{}
 	for i, in := range ws.inputs {
-		claims, err := owners.findOwnedClaims(ctx, ws.client, in.Record)
+		claims, err := owners.findOwnedClaims(ctx, ws.conn.client, in.Record)
 		if err != nil {
 			return nil, err
 		}

@@ -28,14 +28,14 @@ func TestChangedDeletionHooksStopADestroyThatFailedToReadTheHashKey(t *testing.T
 		"a missing right":  {err: &cluster.Error{Err: apierrors.NewForbidden(schema.GroupResource{}, "key", nil)}},
 		"a missing key":    {err: state.ErrNoHashKey},
 	} {
-		p := newPlanned(&plan.Plan{})
-		p.records["m"] = rec
-		p.hashKey = func() ([]byte, error) { return nil, c.err }
+		p := newComparison(&plan.Plan{})
+		p.ws.records["m"] = rec
+		p.conn.hashKey = func() ([]byte, error) { return nil, c.err }
 		hooks := deletionHooks{
 			charts:    []build.Result{{Manifest: "m", Releases: []build.Release{{Name: "db"}}}},
 			installed: map[string][]history.Revision{"m": {{}}},
 		}
-		err := hooks.checkUnchanged(p.comparison, "m")
+		err := hooks.checkUnchanged(p, "m")
 		assert.Equal(t, c.stops, err != nil, name)
 	}
 }

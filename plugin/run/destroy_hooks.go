@@ -53,9 +53,9 @@ func findDeletionHooks(ctx context.Context, ws *workspace, skips bool) (hooks de
 // renderDeletionHooks renders the charts of the destroyed manifests with their recorded images.
 func renderDeletionHooks(ctx context.Context, ws *workspace) (deletionHooks, error) {
 	hooks := deletionHooks{installed: map[string][]history.Revision{}}
-	files := *ws.loaded
+	files := *ws.conn.loaded
 	files.Manifests = nil
-	for _, m := range ws.loaded.Manifests {
+	for _, m := range ws.conn.loaded.Manifests {
 		if ws.findInput(m.Name).Record != nil && build.HasReleases(m.Type) {
 			files.Manifests = append(files.Manifests, m)
 		}
@@ -72,7 +72,7 @@ func renderDeletionHooks(ctx context.Context, ws *workspace) (deletionHooks, err
 		return hooks, explainUnknownHooks(err)
 	}
 	if slices.ContainsFunc(results, releases.HasDeletionHooks) { // only hooks run an image
-		if err := deployed.check(ws.loaded, results, &ws.remarks); err != nil {
+		if err := deployed.check(ws.conn.loaded, results, &ws.remarks); err != nil {
 			return hooks, err
 		}
 	}
@@ -101,7 +101,7 @@ func (h deletionHooks) build(
 		return nil, err
 	}
 	options := input.BuildOptions{
-		Client:     ws.client,
+		Client:     ws.conn.client,
 		Namespaces: map[string]string{},
 		Images:     map[string]override.Images{},
 		History:    ws.newReleases(nil).History,
@@ -119,7 +119,7 @@ func (h deletionHooks) build(
 		options.Images[m.Name] = slices.Concat(byManifest[m.Name], recorded)
 		options.Namespaces[m.Name] = ws.findInput(m.Name).DefaultNamespace
 	}
-	built, err := ws.loader.BuildEach(ctx, files, options)
+	built, err := ws.conn.loader.BuildEach(ctx, files, options)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func readInstalledRevisions(ctx context.Context, ws *workspace, rec *state.Recor
 		item := override.ParseName(name)
 		fromRecord.Overrides = append(fromRecord.Overrides, history.Override{Flag: item.Flag, Key: item.Key})
 	}
-	past, err := history.Read(ctx, ws.store, rec, ws.hasher)
+	past, err := history.Read(ctx, ws.conn.store, rec, ws.hasher)
 	if cluster.JudgeRead(err) == cluster.ReadDenied || errors.Is(err, history.ErrDamaged) {
 		return []history.Revision{fromRecord}, nil
 	}
@@ -170,7 +170,7 @@ func parseRecordedImages(r history.Revision) (override.Images, error) {
 
 // addToPlan announces the hooks that run, or refuses them.
 func (h deletionHooks) addToPlan(ctx context.Context, c *comparison) error {
-	charts := c.newReleases(h.charts)
+	charts := c.ws.newReleases(h.charts)
 	for _, r := range h.charts {
 		if err := c.planHookDeletions(ctx, charts.ToDestroy(c.Plan, r.Manifest)); err != nil {
 			return err
@@ -186,25 +186,25 @@ func (h deletionHooks) addToPlan(ctx context.Context, c *comparison) error {
 // checkUnchanged refuses hooks that differ from the installed ones, if the run lacks or changes a recorded value.
 // Other differences, such as a newer chart, give a warning.
 func (h deletionHooks) checkUnchanged(c *comparison, manifest string) error {
-	changed := c.newReleases(h.charts).ListChangedDeletionHooks(c.Plan, manifest)
+	changed := c.ws.newReleases(h.charts).ListChangedDeletionHooks(c.Plan, manifest)
 	if len(changed) == 0 {
 		return nil
 	}
-	_, err := c.hashKey()
+	_, err := c.conn.hashKey()
 	if isFailedRequest(err) { // a changed value would pass by its name
 		return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
 			manifest, err)
 	}
 	text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
 		manifest, wording.List(changed, maxRefusals))
-	given := c.loaded.Overrides.Items()
+	given := c.conn.loaded.Overrides.Items()
 	for _, revision := range h.installed[manifest] {
-		if len(listUnmatchedOverrides(revision.Overrides, given, c.hasher.Key)) == 0 {
+		if len(listUnmatchedOverrides(revision.Overrides, given, c.ws.hasher.Key)) == 0 {
 			c.Plan.Findings.Add(plan.Caution(plan.TypeHook, "%s. They run as the chart renders them now", text))
 			return nil
 		}
 	}
-	unmatched := listUnmatchedOverrides(h.installed[manifest][0].Overrides, given, c.hasher.Key)
+	unmatched := listUnmatchedOverrides(h.installed[manifest][0].Overrides, given, c.ws.hasher.Key)
 	return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
 		"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(unmatched, maxOverridesInText))
 }
@@ -234,8 +234,8 @@ func listUnmatchedOverrides(recorded []history.Override, given []override.Item, 
 func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
 	gates := map[string]apply.Gate{}
 	namespaces := map[string][]string{}
-	for _, m := range c.loaded.SelectedManifests() {
-		hooked := c.newReleases(hooks.results).ToDestroy(c.Plan, m.Name)
+	for _, m := range c.conn.loaded.SelectedManifests() {
+		hooked := c.ws.newReleases(hooks.results).ToDestroy(c.Plan, m.Name)
 		before, after := releases.HooksAround(m.Name, hooked)
 		if len(before)+len(after) > 0 {
 			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before))
@@ -245,7 +245,7 @@ func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
 			namespaces[m.Name] = append(namespaces[m.Name], release.Namespaces(release.RunNamespace)...)
 		}
 	}
-	s := newSchedule(c.loaded, gates)
+	s := newSchedule(c.conn.loaded, gates)
 	for i, stage := range s.stages {
 		s.stages[i].Namespaces = sets.List(sets.New(namespaces[stage.Manifest]...))
 	}

@@ -21,7 +21,7 @@ func isWhole(p *plan.Plan, m plan.Manifest) bool {
 
 // removesRecord reports whether a destroy deletes the record of a manifest.
 func removesRecord(c *comparison, m plan.Manifest) bool {
-	return isWhole(c.Plan, m) && !c.keepsPreview(m.Name, c.Plan.Leftover)
+	return isWhole(c.Plan, m) && !c.conn.keepsPreview(m.Name, c.Plan.Leftover)
 }
 
 // checkRemaining predicts the refusal of deleteRecords for the objects that a plan leaves in their records.
@@ -46,14 +46,14 @@ func deleteRecords(ctx context.Context, tx *transaction, manifests []plan.Manife
 	c := tx.planned
 	var names []string
 	for _, m := range manifests {
-		hasNoOthers := c.forgetOutliving(m.Name, tx.held[m.Name], c.Plan.Leftover)
+		hasNoOthers := c.conn.forgetOutliving(m.Name, tx.held[m.Name], c.Plan.Leftover)
 		if !hasNoOthers || removesRecord(c, m) {
 			names = append(names, m.Name)
 		}
 	}
 	deleted, left, err := tx.journal.DeleteRecords(ctx, names)
 	for _, name := range deleted {
-		removed = append(removed, c.targets[name].Name)
+		removed = append(removed, c.conn.targets[name].Name)
 	}
 	if err != nil {
 		return removed, err
@@ -76,7 +76,7 @@ func endReleases(ctx context.Context, tx *transaction, manifests []plan.Manifest
 	hasFinished := tx.outcome.Verdict == apply.VerdictDone || tx.outcome.Verdict == apply.VerdictRefused
 	var failed []error
 	for _, m := range manifests {
-		if slices.Contains(removed, tx.planned.targets[m.Name].Name) {
+		if slices.Contains(removed, tx.planned.conn.targets[m.Name].Name) {
 			continue
 		}
 		session := tx.held[m.Name]

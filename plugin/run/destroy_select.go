@@ -45,8 +45,8 @@ func checkMayDestroy(loader *input.Loader, l *input.Loaded) error {
 func addRecordsToDestroy(
 	ctx context.Context, ws *workspace, names []string, coversMixed bool,
 ) (missing []*state.Record, err error) {
-	ws.readHashKeyAhead(ctx)
-	key, err := ws.hashKey()
+	ws.conn.readHashKeyAhead(ctx)
+	key, err := ws.conn.hashKey()
 	if err != nil { // only the check of deletion hooks compares values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
@@ -70,7 +70,7 @@ func addRecordsToDestroy(
 		}
 		in := planner.Input{Manifest: rec.Manifest, Record: rec}
 		if !coversMixed {
-			in.OnlyNamespace, err = ws.lookup.FindOnlyNamespace(ctx, ws.targets[name], rec)
+			in.OnlyNamespace, err = ws.conn.lookup.FindOnlyNamespace(ctx, ws.conn.targets[name], rec)
 			if err != nil {
 				return nil, err
 			}
@@ -83,17 +83,17 @@ func addRecordsToDestroy(
 
 // checkRecordToDestroy refuses a record that doesn't belong to the files. It warns about a damaged or a stray one.
 func checkRecordToDestroy(ctx context.Context, ws *workspace, rec *state.Record) error {
-	if err := ws.lookup.CheckProject(ctx, rec); err != nil {
+	if err := ws.conn.lookup.CheckProject(ctx, rec); err != nil {
 		return err
 	}
-	if err := ws.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+	if err := ws.conn.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return err
 	}
 	ws.warnAboutDamage(rec)
 	if rec.Exists {
-		return ws.loaded.CheckOwnsRecord(rec)
+		return ws.conn.loaded.CheckOwnsRecord(rec)
 	}
-	for _, text := range ws.lookup.DescribeStrays(rec) {
+	for _, text := range ws.conn.lookup.DescribeStrays(rec) {
 		ws.remarks.Add(plan.Caution(plan.TypeDeletion, "%s", text))
 	}
 	return nil
@@ -102,10 +102,10 @@ func checkRecordToDestroy(ctx context.Context, ws *workspace, rec *state.Record)
 // isSharedByInstallations reports whether a manifest that the user hasn't named has only cluster-scoped objects,
 // while another manifest of the run keeps further installations.
 func isSharedByInstallations(ws *workspace, name string) bool {
-	if ws.targets[name].HasOthers || len(ws.records[name].Namespaces()) > 0 || ws.loaded.Source.Names(name) {
+	if ws.conn.targets[name].HasOthers || len(ws.records[name].Namespaces()) > 0 || ws.conn.loaded.Source.Names(name) {
 		return false
 	}
-	for _, t := range ws.targets {
+	for _, t := range ws.conn.targets {
 		if t.IsInstallation && t.HasOthers {
 			return true
 		}

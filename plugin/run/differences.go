@@ -21,7 +21,7 @@ import (
 func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFinder, stop func()) {
 	c := tx.planned
 	pasts := map[string]difference.Past{}
-	targets := maps.Clone(c.targets)
+	targets := maps.Clone(c.conn.targets)
 	var once sync.Once
 	copyHistories := func() {
 		for name := range tx.held {
@@ -35,12 +35,12 @@ func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFi
 		once.Do(copyHistories)
 		finder := difference.Finder{
 			Pods:         causes.Pods,
-			Masker:       causes.Logs.Masker().WithRules(o.MaskRules(c.rules)),
-			Rules:        c.rules,
+			Masker:       causes.Logs.Masker().WithRules(o.MaskRules(c.ws.rules)),
+			Rules:        c.ws.rules,
 			Past:         pasts[o.Manifest],
 			FieldManager: cmp.Or(w.options.Apply.FieldManager, plan.DefaultFieldManager),
 			Commands:     targets[o.Manifest],
-			Now:          c.loader.Clock.Now(),
+			Now:          c.conn.loader.Clock.Now(),
 		}
 		return finder.Find(ctx, live, why).Differences
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 func (c *comparison) newFinder() effects.Finder {
-	finder := effects.Finder{Cluster: c.client, Pods: c.result.Pods}
-	for _, in := range c.inputs {
+	finder := effects.Finder{Cluster: c.conn.client, Pods: c.result.Pods}
+	for _, in := range c.ws.inputs {
 		if in.Unselected {
 			finder.Unselected = append(finder.Unselected, in.Objects...)
 		}
@@ -29,7 +29,7 @@ func addEffects(ctx context.Context, finder effects.Finder, whole, selected *pla
 // applies the selected objects.
 func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error {
 	selected := report.SelectObjects(p.Plan, only)
-	finder := p.newFinder()
+	finder := p.compared.newFinder()
 	finder.Hooks = p.files.releases().ListHookObjects(selected)
 	return addEffects(ctx, finder, p.Plan, selected)
 }

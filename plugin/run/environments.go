@@ -12,14 +12,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
 
 // announceStrays adds the records that an environment continues to a plan. It warns about the others at
 // the first run of an environment, and if the run prunes.
-func (ws *workspace) announceStrays(current *plan.Plan, prunes bool) {
+func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
 	for i, m := range current.Manifests {
 		rec := m.Record
-		if rec == nil || rec.Qualifier == "" || ws.targets[m.Name].IsInstallation {
+		if rec == nil || rec.Qualifier == "" || conn.targets[m.Name].IsInstallation {
 			continue
 		}
 		former, _, continues := rec.FormerEnvironment()
@@ -29,7 +30,7 @@ func (ws *workspace) announceStrays(current *plan.Plan, prunes bool) {
 			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, current.Manifests[i].Repair).In(m.Name))
 		}
 		if continues || prunes || !rec.Exists {
-			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, ws.lookup.DescribeStrays(rec))
+			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
 		}
 	}
 }
@@ -46,26 +47,26 @@ func (ws *workspace) includeUnclearEntries() {
 
 // confinePreviewHooks refuses a hook of a preview that would replace the hook of another environment. No record
 // lists hooks, so only a name that contains the preview's name shows that a live hook is its own.
-func confinePreviewHooks(ctx context.Context, p *Planned) error {
-	bounds := p.result.Planner.Preview
+func confinePreviewHooks(ctx context.Context, c *comparison, charts releases.Set) error {
+	bounds := c.result.Planner.Preview
 	if len(bounds.Hosts) == 0 {
 		return nil
 	}
-	hooks := p.files.releases().ListHookObjects(p.Plan)
+	hooks := charts.ListHookObjects(c.Plan)
 	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
 		environment := bounds.Hosts[ref.Namespace]
 		if environment == "" || ref.Namespace == bounds.Own {
 			continue
 		}
-		live, err := p.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
+		live, err := c.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
 		if err != nil {
 			return err
 		}
-		if len(live) > 0 && !strings.Contains(ref.Name, p.loaded.File.Environment.Name) {
+		if len(live) > 0 && !strings.Contains(ref.Name, c.conn.loaded.File.Environment.Name) {
 			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
 				ref, environment, planner.PreviewAdvice)
 		}
-		p.Plan.Findings.Add(plan.Caution(plan.TypeHook,
+		c.Plan.Findings.Add(plan.Caution(plan.TypeHook,
 			"%s: the preview runs this hook in the namespace of environment %s",
 			ref, environment).About(ref))
 	}

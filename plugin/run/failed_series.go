@@ -43,10 +43,10 @@ func (ws *workspace) addHistories(ctx context.Context, known rollback.Histories,
 		if rec == nil {
 			at := beside
 			at.Manifest = name
-			rec, err = ws.store.Read(ctx, at)
+			rec, err = ws.conn.store.Read(ctx, at)
 		}
 		if err == nil && rec.Exists {
-			histories[i], err = history.Read(ctx, cmp.Or(ws.earlyHistories, ws.store), rec, ws.hasher)
+			histories[i], err = history.Read(ctx, cmp.Or(ws.conn.earlyHistories, ws.conn.store), rec, ws.hasher)
 		}
 		return err
 	})
@@ -75,7 +75,7 @@ func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories roll
 	}
 	if !slices.ContainsFunc(r.manifests, series.Has) {
 		err := host.Refuse("the last run is already a rollback of the failed runs: name one manifest, and use --to to choose a revision")
-		return ws.suggestHistory(r.manifests[0], err)
+		return ws.conn.suggestHistory(r.manifests[0], err)
 	}
 	r.series = series
 	r.untouched = slice.Reject(r.manifests, series.Has)
@@ -87,7 +87,7 @@ func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories roll
 func (ws *workspace) noteFailureElsewhere(series *rollback.Series, manifests []string, fieldManager string) {
 	text := fmt.Sprintf("only the last run is undone. It failed in manifest %s, which isn't rolled back",
 		wording.List(series.ListFailed(manifests), maxRefusals))
-	further := ws.targets.formatRollbacks(fieldManager, series.ListFurtherCommands(manifests)...)
+	further := ws.conn.targets.formatRollbacks(fieldManager, series.ListFurtherCommands(manifests)...)
 	if len(further) > 0 {
 		text += ". To undo the earlier failed runs too, run:\n" + strings.Join(further, "\n")
 	}

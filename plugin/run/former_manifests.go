@@ -11,7 +11,7 @@ import (
 
 // explainUnprunable implements the function of handover.Planner. ref is a workload that the files lack.
 func (f *builtFiles) explainUnprunable(ctx context.Context, claims planner.Claims, ref object.Ref) (string, error) {
-	for _, in := range f.inputs {
+	for _, in := range f.ws.inputs {
 		if in.Unselected && isRecorded(in.Record, ref) {
 			return "manifest " + in.Manifest + " has it, and isn't selected", nil
 		}
@@ -20,10 +20,10 @@ func (f *builtFiles) explainUnprunable(ctx context.Context, claims planner.Claim
 	if err != nil {
 		return "", err
 	}
-	if claim.Manifest == "" || f.loaded.HasManifest(claim.Manifest) {
+	if claim.Manifest == "" || f.conn.loaded.HasManifest(claim.Manifest) {
 		return "", nil
 	}
-	rec, err := f.store.Read(ctx, claim.Address)
+	rec, err := f.conn.store.Read(ctx, claim.Address)
 	if err != nil {
 		return "", err
 	}
@@ -39,12 +39,12 @@ func (f *builtFiles) isRemovedManifest(ctx context.Context, rec *state.Record) b
 	if rec.Project != "" {
 		f.findRemovedManifests(ctx)
 		isRecord := func(m removedManifest) bool { return m.record.Address() == rec.Address() }
-		isUnknown := f.searchErr != nil && rec.Project == f.loaded.Project()
+		isUnknown := f.searchErr != nil && rec.Project == f.conn.loaded.Project()
 		return isUnknown || slices.ContainsFunc(f.removed, isRecord)
 	}
-	for _, in := range f.inputs {
+	for _, in := range f.ws.inputs {
 		isShared := func(o object.Object) bool { return o.Namespace() != "" && isRecorded(rec, o.Ref()) }
-		if rec.Source == f.loaded.IdentifySource(in.Manifest) && slices.ContainsFunc(in.Objects, isShared) {
+		if rec.Source == f.conn.loaded.IdentifySource(in.Manifest) && slices.ContainsFunc(in.Objects, isShared) {
 			return true
 		}
 	}

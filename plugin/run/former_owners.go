@@ -30,7 +30,7 @@ func (w *writer) updateFormerOwners(ctx context.Context, c *comparison, outcome 
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(taken), func(a, b state.Address) int { return cmp.Compare(a.String(), b.String()) }) {
 		list := wording.List(taken[at], len(taken[at]))
-		if err := w.removeEntries(ctx, c.lookup, at, taken[at]); err != nil {
+		if err := w.removeEntries(ctx, c.conn.lookup, at, taken[at]); err != nil {
 			w.result.Findings.Add(plan.Warning(plan.TypeOwnership,
 				"%s: taken over, but the record of manifest %s still lists it: %v", list, at, err))
 			continue

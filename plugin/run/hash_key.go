@@ -20,14 +20,14 @@ func (conn *connection) readHashKeyAhead(ctx context.Context) {
 // awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
 // created it after the early request, and then written a record with it.
 func (ws *workspace) awaitHashKey(ctx context.Context) ([]byte, error) {
-	if ws.hashKey == nil {
-		return ws.store.HashKey(ctx, false)
+	if ws.conn.hashKey == nil {
+		return ws.conn.store.HashKey(ctx, false)
 	}
-	key, err := ws.hashKey()
+	key, err := ws.conn.hashKey()
 	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
 		slices.ContainsFunc(slices.Collect(maps.Values(ws.records)), hasKeyedHashes)
 	if lacksNeededKey {
-		return ws.store.HashKey(ctx, false)
+		return ws.conn.store.HashKey(ctx, false)
 	}
 	return key, err
 }
@@ -41,35 +41,35 @@ func hasKeyedHashes(rec *state.Record) bool {
 
 // ensureHashKey creates the cluster's key for hashes, if the plan has secret values.
 func (c *comparison) ensureHashKey(ctx context.Context) error {
-	if len(c.hasher.Key) > 0 || !c.Plan.NeedsHashKey() {
+	if len(c.ws.hasher.Key) > 0 || !c.Plan.NeedsHashKey() {
 		return nil
 	}
 	return c.createHashKey(ctx)
 }
 
 func (c *comparison) createHashKey(ctx context.Context) error {
-	key, err := c.store.WithLabels(c.findSharedLabels()).HashKey(ctx, true)
+	key, err := c.conn.store.WithLabels(c.ws.findSharedLabels()).HashKey(ctx, true)
 	if err != nil {
 		return err
 	}
-	c.hasher.Key = key
-	c.hasher.IsKeyLost = false
-	c.result.Planner.Hasher = c.hasher
-	return c.Plan.Rehash(c.hasher)
+	c.ws.hasher.Key = key
+	c.ws.hasher.IsKeyLost = false
+	c.result.Planner.Hasher = c.ws.hasher
+	return c.Plan.Rehash(c.ws.hasher)
 }
 
 // ensureHashKeyForFiles also creates the key for the hashes of hooks, of overrides and of Helm's values. A run can
 // do without these.
-func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Findings) error {
-	if err := p.ensureHashKey(ctx); err != nil {
+func (f *builtFiles) ensureHashKeyForFiles(ctx context.Context, c *comparison, remarks *plan.Findings) error {
+	if err := c.ensureHashKey(ctx); err != nil {
 		return err
 	}
-	hasHooks := p.files.releases().HasHooksToHash()
-	hasValues := len(p.loaded.Overrides.Values.Items())+len(p.loaded.Overrides.Vars) > 0 || p.liveSecrets != nil
-	if len(p.hasher.Key) > 0 || (!hasHooks && !hasValues) {
+	hasHooks := f.releases().HasHooksToHash()
+	hasValues := len(f.conn.loaded.Overrides.Values.Items())+len(f.conn.loaded.Overrides.Vars) > 0 || f.ws.liveSecrets != nil
+	if len(f.ws.hasher.Key) > 0 || (!hasHooks && !hasValues) {
 		return nil
 	}
-	err := p.createHashKey(ctx)
+	err := c.createHashKey(ctx)
 	switch {
 	case err == nil || ctx.Err() != nil:
 		return err

@@ -37,7 +37,8 @@ type HelmUpgrade struct {
 
 // helmPrediction collects the input for the plan of a HelmUpgrade. It uses no record, so its manifest has no name.
 type helmPrediction struct {
-	*workspace
+	conn *connection
+	ws   *workspace
 	// key has the namespace of the objects.
 	key helm.Key
 	// revisions are those of storage.ReadForUpgrade. first and last are zero for an installation.
@@ -94,14 +95,14 @@ func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPredi
 	if err != nil {
 		return nil, err
 	}
-	ws.client.ReadSchemasAhead(ctx)
-	current, _ := ws.client.Namespace()
-	return &helmPrediction{workspace: ws, key: helm.Key{Name: name, Namespace: cmp.Or(namespace, current)}}, nil
+	ws.conn.client.ReadSchemasAhead(ctx)
+	current, _ := ws.conn.client.Namespace()
+	return &helmPrediction{conn: ws.conn, ws: ws, key: helm.Key{Name: name, Namespace: cmp.Or(namespace, current)}}, nil
 }
 
 // readRelease also hides the secret values of the release, which an error of the chart may quote.
 func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
-	h.revisions, err = storage.ReadForUpgrade(ctx, h.client, h.key)
+	h.revisions, err = storage.ReadForUpgrade(ctx, h.conn.client, h.key)
 	if err != nil {
 		return fmt.Errorf("read Helm's release %s in namespace %s: %w", h.key.Name, h.key.Namespace, err)
 	}
@@ -110,15 +111,15 @@ func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
 		h.last = h.revisions[len(h.revisions)-1]
 		h.key.Namespace = h.first.Namespace
 	}
-	h.hideReleaseSecrets(h.revisions...)
+	h.ws.hideReleaseSecrets(h.revisions...)
 	return nil
 }
 
 func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 	options := input.BuildOptions{
-		Client:     h.client,
+		Client:     h.conn.client,
 		Namespaces: map[string]string{"": h.key.Namespace},
-		HideValues: func(values map[string]any) { h.hideLiveSecrets(mask.GuessByName(values)) },
+		HideValues: func(values map[string]any) { h.ws.hideLiveSecrets(mask.GuessByName(values)) },
 	}
 	if len(h.revisions) > 0 {
 		options.HelmUpgrade = &build.HelmUpgrade{
@@ -127,15 +128,15 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 			ReusesValues: reusesValues,
 		}
 	}
-	built, err := h.loader.Build(ctx, h.loaded, options)
+	built, err := h.conn.loader.Build(ctx, h.conn.loaded, options)
 	if err != nil {
 		return err
 	}
-	results, err := build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: h.client}, h.key.Namespace)
+	results, err := build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: h.conn.client}, h.key.Namespace)
 	if err != nil {
 		return err
 	}
-	results, err = withoutExisting(ctx, h.client, results, nil)
+	results, err = withoutExisting(ctx, h.conn.client, results, nil)
 	if err != nil {
 		return err
 	}
@@ -150,12 +151,12 @@ func (h *helmPrediction) hideRenderedSecrets() {
 	for _, hook := range h.result.Releases[0].Hooks {
 		next.Hooks = append(next.Hooks, hook.Object)
 	}
-	h.hideReleaseSecrets(next)
-	h.hideLiveSecrets(h.result.Secrets)
+	h.ws.hideReleaseSecrets(next)
+	h.ws.hideLiveSecrets(h.result.Secrets)
 }
 
 func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {
-	deployed, err := inventory.PlaceObjects(ctx, h.client, h.key.Namespace, h.first.Objects)
+	deployed, err := inventory.PlaceObjects(ctx, h.conn.client, h.key.Namespace, h.first.Objects)
 	if err != nil {
 		return nil, err
 	}
@@ -172,16 +173,16 @@ func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Po
 	}
 	slices.SortFunc(entries, func(a, b state.Entry) int { return state.CompareKeys(a.Key, b.Key) })
 	policy := planner.NewHelmPolicy(upgrade, user)
-	policy.Rules = h.rules
-	policy.FailOn = h.loaded.FailOn(policy.FailOn)
-	settings := planner.Planner{Cluster: h.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.liveSecrets}}
+	policy.Rules = h.ws.rules
+	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
+	settings := planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.ws.liveSecrets}}
 	in := planner.Input{Objects: h.markObjects(), Record: state.RecordOf("", entries), DefaultNamespace: h.key.Namespace}
 	result, err := settings.Plan(ctx, []planner.Input{in})
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.ClusterFlags = h.lookup.ClusterFlags()
-	return &comparison{workspace: h.workspace, Plan: result.Plan, result: *result}, nil
+	result.Plan.ClusterFlags = h.conn.lookup.ClusterFlags()
+	return &comparison{conn: h.conn, ws: h.ws, Plan: result.Plan, result: *result}, nil
 }
 
 // markObjects returns the objects as Helm sends them. crds/ and a created Namespace aren't part of the release.
@@ -199,7 +200,7 @@ func (h *helmPrediction) markObjects() []object.Object {
 // placeHooks gives the release's namespace to the changed hooks that need one.
 func (h *helmPrediction) placeHooks(ctx context.Context, p *plan.Plan) {
 	for _, hook := range p.Hooks {
-		mapping, err := h.client.Mapping(ctx, hook.Ref.GroupKind(), "")
+		mapping, err := h.conn.client.Mapping(ctx, hook.Ref.GroupKind(), "")
 		if err == nil && mapping.Namespaced { // the upgrade may only now define the kind
 			hook.Ref.Namespace = cmp.Or(hook.Ref.Namespace, h.key.Namespace)
 		}
@@ -212,12 +213,12 @@ func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 	for _, o := range p.Objects {
 		live = append(live, o.Live)
 	}
-	h.hideLiveSecrets(h.loader.Masker(false).With(live...).Secrets)
+	h.ws.hideLiveSecrets(h.conn.loader.Masker(false).With(live...).Secrets)
 }
 
 func (h *helmPrediction) addRemarks(p *plan.Plan) {
 	results := []build.Result{h.result}
-	h.remarks.Add(preflight.ListBuildWarnings(h.result)...)
+	h.ws.remarks.Add(preflight.ListBuildWarnings(h.result)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, results)...)
 	p.Findings.Add(input.ListUnusedValues(results)...)
 	switch {

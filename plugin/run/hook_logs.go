@@ -28,9 +28,9 @@ func (h chartHooks) followHookLog(ctx context.Context, hook state.Key, run func(
 	}
 	reader := &logs.Reader{
 		Selection: logs.Selection{Log: cluster.LogOptions{Tail: -1}},
-		Client:    c.client,
-		Clock:     c.loader.Clock,
-		Masker:    c.masker(h.writer.options.ShowSecrets).With(bodies...),
+		Client:    c.conn.client,
+		Clock:     c.conn.loader.Clock,
+		Masker:    c.ws.masker(h.writer.options.ShowSecrets).With(bodies...),
 		Entries:   func(context.Context) ([]state.Entry, error) { return []state.Entry{{Key: hook}}, nil },
 		Print: func(line logs.Line) error {
 			h.writer.observer.HookLogged(LogLine{line.Source, line.Text})

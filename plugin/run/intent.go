@@ -19,21 +19,21 @@ type describer func(plan.Manifest) journal.Intent
 
 // newIntent returns the facts that follow from the plan. Each type of run adds its own.
 func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
-	in := c.findInput(m.Name)
+	in := c.ws.findInput(m.Name)
 	policy := c.result.Planner.Policy
-	t := c.targets[m.Name]
+	t := c.conn.targets[m.Name]
 	record := state.RunInfo{
 		DefaultNamespace:  c.namespaceToRecord(m),
 		FieldManager:      policy.FieldManager,
-		Project:           c.loaded.Project(),
+		Project:           c.conn.loaded.Project(),
 		IsInstallation:    new(t.IsInstallation),
 		CreatedNamespaces: listNamespacesToRecord(*in, policy.Prune),
 		ChartDefinitions:  in.ChartDefinitions,
 	}
-	if !t.IsInstallation && c.loaded.File.IsPreview(t.Qualifier) {
+	if !t.IsInstallation && c.conn.loaded.File.IsPreview(t.Qualifier) {
 		record.CreatedNamespaces = state.MarkPreview(record.CreatedNamespaces)
 	}
-	it := journal.NewIntent(c.Plan, m, record, c.hasher)
+	it := journal.NewIntent(c.Plan, m, record, c.ws.hasher)
 	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
 	it.HasProvider = in.Authoritative
 	return it
@@ -44,7 +44,7 @@ func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
 func (c *comparison) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
 	var r history.Revision
 	var moved []state.Entry
-	reader := c.store.NewReader()
+	reader := c.conn.store.NewReader()
 	for _, o := range c.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
 		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()

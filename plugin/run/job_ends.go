@@ -22,7 +22,7 @@ func (w *writer) storeJobEnds(ctx context.Context, c *comparison, written *trans
 		if len(ended) == 0 {
 			continue
 		}
-		if err := w.saveJobEnds(ctx, c.connection, m, ended); err != nil {
+		if err := w.saveJobEnds(ctx, c.conn, m, ended); err != nil {
 			w.result.Findings.Add(plan.Warning(plan.TypeHistory, "manifest %s: the record doesn't know how %s has ended: %v",
 				m.Name, ended[0].Key.Ref(), err).In(m.Name))
 		}

@@ -23,9 +23,9 @@ type replanner func(ctx context.Context, w *writer, changed *records.ChangedErro
 // lock locks the records of a proposal. If another run has changed one of them since the plan was made, it plans
 // again while it holds the locks. Call unlock even after an error.
 func (w *writer) lock(ctx context.Context, p *proposal, planAgain replanner) error {
-	w.finishKilledMoves(ctx, p.planned.lookup, p.listToLock())
+	w.finishKilledMoves(ctx, p.conn.lookup, p.listToLock())
 	for tries := 0; ; tries++ {
-		err := w.lockAll(ctx, p.planned.connection, p.listToLock())
+		err := w.lockAll(ctx, p.conn, p.listToLock())
 		changed, hasChanged := errors.AsType[*records.ChangedError](err)
 		if !hasChanged || tries > 2*len(p.Plan().Manifests) {
 			return err
@@ -190,7 +190,7 @@ func replaceProposal(
 	if err := planAgain(ctx); err != nil {
 		return nil, err
 	}
-	if !p.planned.targets.hasSameRecords(first.targets) {
+	if !p.conn.targets.hasSameRecords(first.conn.targets) {
 		return nil, changed
 	}
 	return first.Plan, p.findEffects(ctx)

@@ -14,15 +14,15 @@ import (
 // confineToTargets keeps a run with files away from other environments, and from another installation in
 // its own record.
 func confineToTargets(ctx context.Context, f *builtFiles, policy *planner.Policy) (err error) {
-	policy.Preview, err = f.lookup.FindPreviewBounds(ctx)
+	policy.Preview, err = f.conn.lookup.FindPreviewBounds(ctx)
 	if err != nil {
 		return err
 	}
 	if !policy.Prune || policy.ChangeNamespace {
 		return nil
 	}
-	for i, in := range f.inputs {
-		t := f.targets[in.Manifest]
+	for i, in := range f.ws.inputs {
+		t := f.conn.targets[in.Manifest]
 		if in.Record == nil || in.Unselected {
 			continue
 		}
@@ -30,7 +30,7 @@ func confineToTargets(ctx context.Context, f *builtFiles, policy *planner.Policy
 		if !followsTypedNamespace || !leavesNamespace(in) {
 			continue
 		}
-		f.inputs[i].OnlyNamespace, err = f.lookup.FindOnlyNamespace(ctx, t, in.Record)
+		f.ws.inputs[i].OnlyNamespace, err = f.conn.lookup.FindOnlyNamespace(ctx, t, in.Record)
 		if err != nil {
 			return err
 		}
@@ -47,7 +47,7 @@ func leavesNamespace(in planner.Input) bool {
 // recorded namespace while objects remain there. If -n was mistyped, the next run without -n then
 // finds these objects again.
 func (c *comparison) namespaceToRecord(m plan.Manifest) string {
-	from := c.targets[m.Name].FormerNamespace
+	from := c.conn.targets[m.Name].FormerNamespace
 	left := slices.ContainsFunc(c.Plan.Leftover, func(l plan.Leftover) bool {
 		return l.Manifest == m.Name && l.Namespace == from
 	})
@@ -58,17 +58,17 @@ func (c *comparison) namespaceToRecord(m plan.Manifest) string {
 }
 
 // renameMovedInstallations names each further installation after the namespace that it has moved to.
-func (p *Planned) renameMovedInstallations(ctx context.Context) error {
-	for _, m := range p.Plan.Manifests {
-		t := p.targets[m.Name]
+func (c *comparison) renameMovedInstallations(ctx context.Context) error {
+	for _, m := range c.Plan.Manifests {
+		t := c.conn.targets[m.Name]
 		hasMoved := t.IsFurtherInstallation() &&
 			t.Qualifier == t.FormerNamespace &&
-			p.namespaceToRecord(m) == t.Namespace
+			c.namespaceToRecord(m) == t.Namespace
 		isInNamespace := func(at state.Address) bool { return at.Qualifier == t.Namespace }
 		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, isInNamespace) {
 			continue
 		}
-		if err := edit.RenameTo(ctx, p.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
+		if err := edit.RenameTo(ctx, c.conn.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
 			return err
 		}
 	}

@@ -41,7 +41,7 @@ func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 			kind = ref.GroupKind().String()
 		}
 	}
-	return c.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
+	return c.conn.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
 }
 
 // formatRollbacks returns the command lines. A command needs several if different flags select its manifests.

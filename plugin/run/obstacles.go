@@ -24,7 +24,7 @@ func (p *proposal) findObstacle() error {
 	switch {
 	case p.refusalErr != nil:
 		return p.refusalErr
-	case isStoppedByHolds(current, p.planned.records):
+	case isStoppedByHolds(current, p.planned.ws.records):
 		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(current.Leftover))
 	case p.incompleteErr != nil:
 		return p.incompleteErr

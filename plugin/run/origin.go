@@ -38,16 +38,16 @@ func (w *writer) findUsername(ctx context.Context, client *cluster.Client) strin
 
 // signRevision returns a revision with the time, the user, the operation and the message of the run.
 func (w *writer) signRevision(c *comparison, rev history.Revision, username string) history.Revision {
-	masker := c.masker(false)
+	masker := c.ws.masker(false)
 	masker.Secrets = c.Plan.Secrets
 	if w.started.IsZero() {
-		w.started = c.loader.Clock.Now().UTC()
+		w.started = c.conn.loader.Clock.Now().UTC()
 	}
 	rev.Time = w.started.Truncate(time.Second)
 	rev.Settings.Started = w.started
 	rev.Operation = w.options.Operation
-	rev.User = cmp.Or(username, history.LocalUser(c.loader.Identity.User))
-	rev.JobURL = c.loader.Identity.JobURL
+	rev.User = cmp.Or(username, history.LocalUser(c.conn.loader.Identity.User))
+	rev.JobURL = c.conn.loader.Identity.JobURL
 	rev.Message = masker.Scrub(w.options.Message)
 	return rev
 }

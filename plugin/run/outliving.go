@@ -56,7 +56,7 @@ func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Findi
 			continue
 		}
 		advice := "A later installation uses them"
-		if c.keepsPreview(m.Name, leftover) {
+		if c.conn.keepsPreview(m.Name, leftover) {
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
 			if c.result.Planner.PruneProtected {
 				advice = "The record stays for the Namespace: resolve the reason above, and run destroy again"

@@ -18,7 +18,7 @@ const maxOverridesInText = 5
 
 // listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
 func (f *builtFiles) listOverrides(manifest string) []override.Item {
-	return slices.DeleteFunc(append(f.images.listItems(manifest), f.loaded.Overrides.Items()...), func(item override.Item) bool {
+	return slices.DeleteFunc(append(f.images.listItems(manifest), f.conn.loaded.Overrides.Items()...), func(item override.Item) bool {
 		return !slices.ContainsFunc(f.results, func(r build.Result) bool {
 			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
 		})
@@ -33,7 +33,7 @@ func (f *builtFiles) describeOverrides(manifest string) (all []history.Override)
 			o.Image = item.Value
 			o.Source = f.images.findSource(manifest, item.Key)
 		} else {
-			o.Hash = item.Hash(f.hasher.Key)
+			o.Hash = item.Hash(f.ws.hasher.Key)
 		}
 		all = append(all, o)
 	}

@@ -9,11 +9,11 @@ import (
 )
 
 // setOwnLabels gives the additionalLabels of the files to the plugin's own objects, except for secret values.
-func (f *builtFiles) setOwnLabels() {
-	masker := mask.Masker{Secrets: f.hasher.Secrets}
-	f.labels = state.NewLabels(f.rules.AdditionalLabels)
-	maps.DeleteFunc(f.labels, func(_, value string) bool { return masker.Scrub(value) != value })
-	f.hasLabels = true
+func (ws *workspace) setOwnLabels() {
+	masker := mask.Masker{Secrets: ws.hasher.Secrets}
+	ws.conn.labels = state.NewLabels(ws.rules.AdditionalLabels)
+	maps.DeleteFunc(ws.conn.labels, func(_, value string) bool { return masker.Scrub(value) != value })
+	ws.conn.hasLabels = true
 }
 
 // findOwnLabels returns the labels for the objects of a record. A run without files keeps them.
@@ -28,7 +28,7 @@ func (conn *connection) findOwnLabels(rec *state.Record) state.Labels {
 func (ws *workspace) findSharedLabels() state.Labels {
 	labels := state.Labels{}
 	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
-		maps.Copy(labels, ws.findOwnLabels(ws.records[name]))
+		maps.Copy(labels, ws.conn.findOwnLabels(ws.records[name]))
 	}
 	return labels
 }

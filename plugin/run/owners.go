@@ -43,7 +43,7 @@ func (ws *workspace) listOutsideHolders(ctx context.Context) (map[object.Ref]str
 func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
 	var own []state.Address
 	isInRun := map[string]bool{}
-	for _, at := range ws.renamed {
+	for _, at := range ws.conn.renamed {
 		isInRun[at.String()] = true
 	}
 	for _, in := range ws.inputs {
@@ -55,7 +55,7 @@ func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]
 			isInRun[in.Record.Address().String()] = true
 		}
 	}
-	holders, err := ws.store.Holders(ctx, own)
+	holders, err := ws.conn.store.Holders(ctx, own)
 	out := map[object.Ref][]planner.Claim{}
 	for ref, list := range holders {
 		bare := object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name} // the original tool gives cluster-scoped objects a namespace
@@ -74,8 +74,8 @@ func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]
 // function that waits for the end of the read.
 func (f *builtFiles) readClaimsAhead(ctx context.Context, claims planner.Claims) (wait func()) {
 	needsClaims := func(r build.Result) bool {
-		rec := f.records[r.Manifest]
-		return rec != nil && len(rec.Siblings) > 0 && f.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
+		rec := f.ws.records[r.Manifest]
+		return rec != nil && len(rec.Siblings) > 0 && f.conn.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
 	}
 	var read sync.WaitGroup
 	if slices.ContainsFunc(f.results, needsClaims) {

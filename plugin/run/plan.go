@@ -24,8 +24,9 @@ import (
 
 // Planned is the plan for the objects of files.
 type Planned struct {
-	*comparison
-	files *builtFiles
+	Plan     *plan.Plan
+	compared *comparison
+	files    *builtFiles
 	// takeovers are the releases that an apply takes over from Helm.
 	takeovers []releases.Takeover
 	// moveErr is set if an apply must refuse the plan because of its namespace.
@@ -36,8 +37,8 @@ type Planned struct {
 func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
 	b := buildOptions{started: loader.Clock.Now(), willPlan: true}
 	return buildAndPlan(ctx, loader, Options{Source: s, Choices: Choices{Plan: policy}}, b, func(f *builtFiles) (*Planned, error) {
-		if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
-			f.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
+		if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
+			f.ws.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
 		}
 		return f.plan(ctx, policy)
 	})
@@ -49,7 +50,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	charts := f.releases()
 
 	// Complete the policy and the inputs.
-	settings := f.preparePlanner(f.completePolicy(user))
+	settings := f.ws.preparePlanner(f.completePolicy(user))
 	settings.HelmHomes = f.helmHomes
 	settings.CheckGeneratedSecrets = charts.CheckGeneratedSecrets
 	settings.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
@@ -58,26 +59,26 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	if err := confineToTargets(ctx, f, &settings.Policy); err != nil {
 		return nil, err
 	}
-	inputs, takeovers, err := charts.PlanTakeovers(ctx, f.inputs, settings.Policy, settings.Claims)
+	inputs, takeovers, err := charts.PlanTakeovers(ctx, f.ws.inputs, settings.Policy, settings.Claims)
 	if err != nil {
 		return nil, err
 	}
 
-	f.helmOnlySecrets = f.findHelmOnlySecrets()
+	f.ws.helmOnlySecrets = f.ws.findHelmOnlySecrets()
 
 	// Compare them with the cluster.
 	c, err := f.compareWithCache(ctx, settings, inputs)
 	if err != nil {
 		return nil, err
 	}
-	p := &Planned{comparison: c, files: f}
-	if err := checkMovedImages(p); err != nil {
+	p := &Planned{Plan: c.Plan, compared: c, files: f}
+	if err := f.checkMovedImages(c.Plan); err != nil {
 		return nil, err
 	}
 
 	// Add the other work: renames, hooks, and takeovers from Helm.
 	f.announceRemovedManifests(ctx, p.Plan, user.Prune)
-	if err := p.planHooks(ctx); err != nil {
+	if err := f.planHooks(ctx, c); err != nil {
 		return nil, err
 	}
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
@@ -89,17 +90,17 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	namespaces := f.describeNamespaces(p.Plan, settings.ChangeNamespace)
 	p.moveErr = namespaces.Check()
 	f.warnAboutMistakes(ctx, p.Plan, namespaces)
-	p.completePlan()
+	c.completePlan()
 	return p, ctx.Err()
 }
 
 // completePolicy takes the values of flags that aren't given from the tazuna.yaml. It turns pruning off if the files
 // may be incomplete.
 func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
-	policy.FailOn = f.loaded.FailOn(policy.FailOn)
-	policy.CanDropUndeclared = !policy.OnlyAdopts && !f.loaded.File.IsBuiltIn
-	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(f.loaded.File.Tazuna.Spec.RemoveAdded))
-	policy.RecreateRuns = policy.RecreateRuns || f.loaded.File.RecreatesRuns
+	policy.FailOn = f.conn.loaded.FailOn(policy.FailOn)
+	policy.CanDropUndeclared = !policy.OnlyAdopts && !f.conn.loaded.File.IsBuiltIn
+	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(f.conn.loaded.File.Tazuna.Spec.RemoveAdded))
+	policy.RecreateRuns = policy.RecreateRuns || f.conn.loaded.File.RecreatesRuns
 	if policy.Prune {
 		policy.WhyUnpruned = f.explainNoPruning(policy.ChangeNamespace)
 		policy.Prune = policy.WhyUnpruned == ""
@@ -112,7 +113,7 @@ func (f *builtFiles) explainNoPruning(changesNamespace bool) string {
 	if f.isIncomplete() {
 		return "not pruned, because a file is empty, a manifest failed or a release is left out"
 	}
-	unnamed := f.targets.listAssumed(f.loaded.Selected)
+	unnamed := f.conn.targets.listAssumed(f.conn.loaded.Selected)
 	if len(unnamed) > 0 && !changesNamespace {
 		return "not pruned, because the files of environment " + unnamed[0].Qualifier + " may have it: use -e"
 	}
@@ -121,7 +122,7 @@ func (f *builtFiles) explainNoPruning(changesNamespace bool) string {
 
 // isIncomplete reports whether the files may lack objects by mistake. It warns about empty values files.
 func (f *builtFiles) isIncomplete() bool {
-	emptyValues := f.loader.WarnEmptyFiles(f.releases().FindNewlyEmpty(), f.loaded.Source.AllowEmptyFiles)
+	emptyValues := f.conn.loader.WarnEmptyFiles(f.releases().FindNewlyEmpty(), f.conn.loaded.Source.AllowEmptyFiles)
 	lacksRelease := f.releases().WarnAboutOtherContexts()
 	return lacksRelease || len(f.failed)+len(f.emptyFiles)+len(emptyValues) > 0
 }
@@ -136,7 +137,7 @@ func (f *builtFiles) compareWithCache(
 	if cache != nil {
 		settings.Verdicts = cache
 	}
-	c, err := f.compare(ctx, settings, inputs)
+	c, err := f.ws.compare(ctx, settings, inputs)
 	if closeErr := cache.Close(); closeErr != nil {
 		klog.V(2).InfoS("unchanged objects are not cached", "error", closeErr)
 	}
@@ -162,40 +163,40 @@ func (f *builtFiles) clusterFingerprint() string {
 func (f *builtFiles) openCache(circumstances string, refresh bool) *unchanged.Cache {
 	var records []string
 	for _, r := range f.results {
-		rec := f.records[r.Manifest]
+		rec := f.ws.records[r.Manifest]
 		if rec != nil && rec.Exists {
 			records = append(records, rec.UID())
 		}
 	}
-	if refresh || len(records) == 0 || circumstances == "" || f.loader.CacheDir == "" {
+	if refresh || len(records) == 0 || circumstances == "" || f.conn.loader.CacheDir == "" {
 		return nil
 	}
-	scope := planner.VerdictScope(records, f.client.Identity(), circumstances)
-	return unchanged.Open(filepath.Join(f.loader.CacheDir, "memo"), scope, f.loader.Clock.Now())
+	scope := planner.VerdictScope(records, f.conn.client.Identity(), circumstances)
+	return unchanged.Open(filepath.Join(f.conn.loader.CacheDir, "memo"), scope, f.conn.loader.Clock.Now())
 }
 
 // planHooks adds the hooks of charts to the plan, or refuses them.
-func (p *Planned) planHooks(ctx context.Context) error {
-	charts := p.files.releases()
-	reason, err := charts.FindUnstableHook(ctx, p.Plan)
+func (f *builtFiles) planHooks(ctx context.Context, c *comparison) error {
+	charts := f.releases()
+	reason, err := charts.FindUnstableHook(ctx, c.Plan)
 	if err != nil {
 		return err
 	}
 	if reason != "" {
 		return host.Refuse("%s", reason)
 	}
-	if err := confinePreviewHooks(ctx, p); err != nil {
+	if err := confinePreviewHooks(ctx, c, charts); err != nil {
 		return err
 	}
-	policy := apply.Policy{FieldManager: p.result.Planner.FieldManager}
-	charts.AnnounceHooks(p.Plan, func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object {
-		return p.newHookRunner(manifest, policy).Compare(ctx, release, h, last)
+	policy := apply.Policy{FieldManager: c.result.Planner.FieldManager}
+	charts.AnnounceHooks(c.Plan, func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object {
+		return f.ws.newHookRunner(manifest, policy).Compare(ctx, release, h, last)
 	})
-	if err := p.planHookDeletions(ctx, charts.ToHook(p.Plan)); err != nil {
+	if err := c.planHookDeletions(ctx, charts.ToHook(c.Plan)); err != nil {
 		return err
 	}
-	charts.UpdateDeletionHooks(p.Plan)
-	order.CheckStages(p.Plan, orderStages(p.loaded, charts.ToHook(p.Plan)))
+	charts.UpdateDeletionHooks(c.Plan)
+	order.CheckStages(c.Plan, orderStages(f.conn.loaded, charts.ToHook(c.Plan)))
 	return nil
 }
 

@@ -26,7 +26,8 @@ import (
 
 // builtFiles is a workspace whose desired objects come from files. diff and apply have one.
 type builtFiles struct {
-	*workspace
+	conn *connection
+	ws   *workspace
 	// results has the built manifests. built has the facts about them that targets depend on.
 	results []build.Result
 	built   map[string]*target.Built
@@ -78,7 +79,8 @@ func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOpti
 		return nil, err
 	}
 	f := &builtFiles{
-		workspace:        ws,
+		conn:             ws.conn,
+		ws:               ws,
 		built:            map[string]*target.Built{},
 		saved:            b.saved,
 		helmHomes:        b.homes,
@@ -87,16 +89,16 @@ func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOpti
 	}
 
 	// These requests overlap with those for the records, and with the build.
-	f.readHashKeyAhead(ctx)
+	f.conn.readHashKeyAhead(ctx)
 	if loaded.Source.ImagesFrom != "" && b.saved == nil {
-		f.readImageSourceAhead(ctx)
+		f.conn.readImageSourceAhead(ctx)
 	}
 	if b.willPlan {
-		f.client.ReadSchemasAhead(ctx)
+		f.conn.client.ReadSchemasAhead(ctx)
 	}
 
 	if b.willPlan && loaded.IsRecorded {
-		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.client) })
+		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.conn.client) })
 	}
 	return f, f.findTargets(ctx)
 }
@@ -106,15 +108,15 @@ func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 	if err := f.checkRecords(ctx); err != nil {
 		return err
 	}
-	if err := f.images.check(f.loaded, f.results, &f.remarks); err != nil {
+	if err := f.images.check(f.conn.loaded, f.results, &f.ws.remarks); err != nil {
 		return err
 	}
 	f.keepInstallOnly()
-	go f.rules.Digest() // the planner needs it before its first request
+	go f.ws.rules.Digest() // the planner needs it before its first request
 	if err := f.makeInputs(ctx, b.started); err != nil {
 		return err
 	}
-	f.setOwnLabels()
+	f.ws.setOwnLabels()
 	if b.willPlan {
 		f.readUndoneAhead(ctx)
 	}
@@ -124,16 +126,16 @@ func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 // keepInstallOnly keeps the objects and the fields that charts only render for an installation.
 func (f *builtFiles) keepInstallOnly() {
 	kept, more := f.releases().KeepInstallOnly()
-	f.records = kept
+	f.ws.records = kept
 	if len(more.RebaseRules) > 0 {
-		f.rules = new(f.rules.With(more))
+		f.ws.rules = new(f.ws.rules.With(more))
 		f.ownRules = f.ownRules.With(more)
 	}
 }
 
 // releases returns the releases of the run's charts.
 func (f *builtFiles) releases() releases.Set {
-	charts := f.newReleases(f.results)
+	charts := f.ws.newReleases(f.results)
 	charts.Saved = f.saved.releases()
 	charts.Upgrades = f.upgrades
 	charts.Homes = f.helmHomes
@@ -150,10 +152,10 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 	if f.images.isComplete {
 		return f.images.parse()
 	}
-	if f.loaded.UsesDeployedImages() && !f.loaded.IsRecorded {
+	if f.conn.loaded.UsesDeployedImages() && !f.conn.loaded.IsRecorded {
 		return nil, errors.New("--keep-images and --images-from need a record: name the manifest")
 	}
-	deployed, err := readDeployedImages(ctx, f.workspace)
+	deployed, err := readDeployedImages(ctx, f.ws)
 	if err != nil {
 		return nil, err
 	}
@@ -162,12 +164,12 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 }
 
 // placeRecords decides where the new records of a run that writes are stored.
-func (f *builtFiles) placeRecords(ctx context.Context) (err error) {
-	for i := range f.inputs {
-		in := &f.inputs[i]
+func (ws *workspace) placeRecords(ctx context.Context) (err error) {
+	for i := range ws.inputs {
+		in := &ws.inputs[i]
 		if in.Record != nil && !in.Unselected && err == nil {
-			in.Record, err = f.lookup.Place(ctx, in.Record)
-			f.records[in.Manifest] = in.Record
+			in.Record, err = ws.conn.lookup.Place(ctx, in.Record)
+			ws.records[in.Manifest] = in.Record
 		}
 	}
 	return err
@@ -175,19 +177,19 @@ func (f *builtFiles) placeRecords(ctx context.Context) (err error) {
 
 // checkRecords refuses the records of another project, and notes what the user should know about the others.
 func (f *builtFiles) checkRecords(ctx context.Context) error {
-	current, _ := f.client.Namespace()
-	for _, name := range slices.Sorted(maps.Keys(f.records)) {
-		rec := f.records[name]
-		if err := f.lookup.CheckProject(ctx, rec); err != nil {
+	current, _ := f.conn.client.Namespace()
+	for _, name := range slices.Sorted(maps.Keys(f.ws.records)) {
+		rec := f.ws.records[name]
+		if err := f.conn.lookup.CheckProject(ctx, rec); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			f.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
+			f.ws.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
 		}
-		f.warnAboutDamage(rec)
-		f.lookup.SuggestMigration(ctx, rec)
-		if f.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
-			f.remarks.Add(preflight.AnnounceNamespace(f.targets[name], rec, current)...)
+		f.ws.warnAboutDamage(rec)
+		f.conn.lookup.SuggestMigration(ctx, rec)
+		if f.conn.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
+			f.ws.remarks.Add(preflight.AnnounceNamespace(f.conn.targets[name], rec, current)...)
 		}
 	}
 	return nil
@@ -209,17 +211,17 @@ func (f *builtFiles) build(ctx context.Context) error {
 		return err
 	}
 	options := input.BuildOptions{
-		Client:     f.client,
-		Namespaces: f.targets.listNamespaces(),
+		Client:     f.conn.client,
+		Namespaces: f.conn.targets.listNamespaces(),
 		History:    f.releases().History,
 		Images:     deployed,
 	}
-	built, err := f.loader.Build(ctx, f.loaded, options)
+	built, err := f.conn.loader.Build(ctx, f.conn.loaded, options)
 	if err != nil {
 		return err
 	}
 	f.results = built.Results
-	f.rules = &built.Rules
+	f.ws.rules = &built.Rules
 	f.ownRules = built.OwnRules
 	f.failed = built.Failed
 	f.emptyFiles = built.EmptyFiles
@@ -228,31 +230,31 @@ func (f *builtFiles) build(ctx context.Context) error {
 		return err
 	}
 	go built.Rules.Digest() // the planner needs it later
-	kinds := &scopes{ctx: ctx, client: f.client}
+	kinds := &scopes{ctx: ctx, client: f.conn.client}
 	defined := build.WithDefinitions(f.results, kinds)
 	for i, r := range f.results {
-		namespace := f.targets[r.Manifest].Namespace
+		namespace := f.conn.targets[r.Manifest].Namespace
 		f.built[r.Manifest] = describeBuilt(r, namespace, defined)
 		f.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)
 	}
 	results, err := build.Finish(ctx, f.results, kinds, "")
 	if kinds.err != nil { // one error for the connection, not one for each object
-		return fmt.Errorf("discover the kinds that %s serves: %w", f.client.Context().Server, kinds.err)
+		return fmt.Errorf("discover the kinds that %s serves: %w", f.conn.client.Context().Server, kinds.err)
 	}
 	if err != nil {
 		return err
 	}
-	f.results, err = withoutExisting(ctx, f.client, results, f.records)
+	f.results, err = withoutExisting(ctx, f.conn.client, results, f.ws.records)
 	if err != nil {
 		return err
 	}
-	return preflight.RefuseReserved(f.store.Home, f.results)
+	return preflight.RefuseReserved(f.conn.store.Home, f.results)
 }
 
 // listTexts returns the texts that the selected manifests have for the user.
 func (f *builtFiles) listTexts() (all []ManifestText) {
 	for _, r := range f.results {
-		if r.Text != "" && f.loaded.Selected[r.Manifest] {
+		if r.Text != "" && f.conn.loaded.Selected[r.Manifest] {
 			all = append(all, ManifestText{r.Manifest, r.Text})
 		}
 	}

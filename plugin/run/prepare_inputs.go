@@ -24,23 +24,23 @@ import (
 func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 	f.warnAboutRules()
 	if err := f.readHashKey(ctx); err != nil {
-		f.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
+		f.ws.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
-		f.remarks.Add(preflight.ListBuildWarnings(r)...)
-		f.addInput(planner.Input{
+		f.ws.remarks.Add(preflight.ListBuildWarnings(r)...)
+		f.ws.addInput(planner.Input{
 			Manifest:         r.Manifest,
 			Objects:          r.Objects,
-			Record:           f.records[r.Manifest],
+			Record:           f.ws.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace,
-			Unselected:       !f.loaded.Selected[r.Manifest],
+			Unselected:       !f.conn.loaded.Selected[r.Manifest],
 			Authoritative:    r.AlwaysSync,
-			Project:          f.loaded.Project(),
+			Project:          f.conn.loaded.Project(),
 			Refused:          preflight.ListDuplicates(r),
 			Hooks:            f.releases().HookRefs(r),
 			Releases:         f.releases().Keys(r),
 		}, r.Releases)
-		releases.KeepOutliving(f.findInput(r.Manifest), r.Releases)
+		releases.KeepOutliving(f.ws.findInput(r.Manifest), r.Releases)
 	}
 	f.dropUndeclared(ctx)
 	return f.nameVersions(ctx, started)
@@ -48,7 +48,7 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 
 // dropUndeclared implements --validate=warn and --validate=ignore.
 func (f *builtFiles) dropUndeclared(ctx context.Context) {
-	level := f.loaded.Source.Validate
+	level := f.conn.loaded.Source.Validate
 	if level != "warn" && level != "ignore" {
 		return
 	}
@@ -63,19 +63,19 @@ func (f *builtFiles) dropUndeclared(ctx context.Context) {
 			}
 		}
 	}
-	dropped := planner.DropUndeclared(ctx, f.client, f.inputs, all)
+	dropped := planner.DropUndeclared(ctx, f.conn.client, f.ws.inputs, all)
 	if level == "warn" {
-		f.remarks.AddCautions(plan.TypeInput, dropped)
+		f.ws.remarks.AddCautions(plan.TypeInput, dropped)
 	}
 }
 
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
 // values. A cluster without a key isn't an error.
 func (f *builtFiles) readHashKey(ctx context.Context) error {
-	key, err := f.awaitHashKey(ctx)
-	f.hasher = state.NewHasher(key, err)
-	f.hasher.Hide = f.findHiddenPlaces(ctx)
-	f.hasher.Secrets = build.SecretsOf(f.results)
+	key, err := f.ws.awaitHashKey(ctx)
+	f.ws.hasher = state.NewHasher(key, err)
+	f.ws.hasher.Hide = f.findHiddenPlaces(ctx)
+	f.ws.hasher.Secrets = build.SecretsOf(f.results)
 	if errors.Is(err, state.ErrNoHashKey) || !f.hasHashedValues() {
 		return nil
 	}
@@ -86,14 +86,14 @@ func (f *builtFiles) readHashKey(ctx context.Context) error {
 // a schema, the places that the record hides stay hidden.
 func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
 	settings := map[object.Ref][]mask.Rule{}
-	config := f.rules
+	config := f.ws.rules
 	for _, r := range f.results {
 		for _, o := range r.Objects {
 			if !kinds.IsApplication(o.Ref()) {
 				continue
 			}
-			hidden, isKnown := f.settings.FindSecrets(ctx, o.Body)
-			e, isRecorded := cmp.Or(f.records[r.Manifest], &state.Record{}).Find(o.Ref())
+			hidden, isKnown := f.conn.settings.FindSecrets(ctx, o.Body)
+			e, isRecorded := cmp.Or(f.ws.records[r.Manifest], &state.Record{}).Find(o.Ref())
 			if isRecorded && !isKnown {
 				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
 			}
@@ -108,7 +108,7 @@ func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) 
 // hasHashedValues reports whether any built or recorded object has values that a record stores as
 // hashes.
 func (f *builtFiles) hasHashedValues() bool {
-	for _, rec := range f.records {
+	for _, rec := range f.ws.records {
 		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 			return true
 		}
@@ -116,7 +116,7 @@ func (f *builtFiles) hasHashedValues() bool {
 	for _, r := range f.results {
 		hasSecretValues := func(o object.Object) bool {
 			ref := o.Ref()
-			return ref.GroupKind() == kinds.Secret || len(f.hasher.Hidden(o.Body)) > 0
+			return ref.GroupKind() == kinds.Secret || len(f.ws.hasher.Hidden(o.Body)) > 0
 		}
 		if slices.ContainsFunc(r.Objects, hasSecretValues) {
 			return true
@@ -129,17 +129,17 @@ func (f *builtFiles) hasHashedValues() bool {
 // results.
 func (f *builtFiles) nameVersions(ctx context.Context, started time.Time) error {
 	policy := planner.ManifestPolicy()
-	policy.Rules = f.rules
-	versions := planner.Planner{Cluster: f.client, Policy: policy, Hasher: f.hasher}
-	for i := range f.inputs {
-		in, err := versions.WithRenewals(ctx, f.inputs[i], started)
+	policy.Rules = f.ws.rules
+	versions := planner.Planner{Cluster: f.conn.client, Policy: policy, Hasher: f.ws.hasher}
+	for i := range f.ws.inputs {
+		in, err := versions.WithRenewals(ctx, f.ws.inputs[i], started)
 		if err == nil {
 			in, err = versions.WithVersions(ctx, in)
 		}
 		if err != nil {
 			return err
 		}
-		f.inputs[i] = in
+		f.ws.inputs[i] = in
 		f.results[i].Objects = in.Objects
 	}
 	return nil
@@ -151,5 +151,5 @@ func (f *builtFiles) warnAboutRules() {
 	for _, r := range f.results {
 		all = append(all, r.Objects...)
 	}
-	f.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.rules, all))
+	f.ws.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.ws.rules, all))
 }

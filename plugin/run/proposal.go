@@ -18,6 +18,7 @@ import (
 
 // proposal is a plan with its work, and with the reasons not to write it. Each type of run embeds one.
 type proposal struct {
+	conn     *connection
 	planned  *comparison
 	isDryRun bool
 	// toLock has the names of the manifests whose records the run locks.
@@ -44,6 +45,7 @@ type proposal struct {
 // newProposal proposes to write the changed objects and records of a plan.
 func newProposal(c *comparison, o Options, question string) proposal {
 	p := proposal{
+		conn:     c.conn,
 		planned:  c,
 		isDryRun: o.DryRun,
 		toLock:   c.Plan.FindChangedManifests(),

@@ -71,7 +71,7 @@ func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Con
 		if !hasChanged {
 			continue
 		}
-		if err := f.loader.WithoutNotices(func() error { return f.build(ctx) }); err != nil {
+		if err := f.conn.loader.WithoutNotices(func() error { return f.build(ctx) }); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Con
 
 // upgradeForImages reports whether --image has matched nothing. It marks the releases that may have the image.
 func (f *builtFiles) upgradeForImages(context.Context) (bool, error) {
-	unmatched := f.loaded.ListUnmatchedImages(f.results)
+	unmatched := f.conn.loaded.ListUnmatchedImages(f.results)
 	if len(unmatched) == 0 {
 		return false, nil
 	}

@@ -26,7 +26,7 @@ func (ws *workspace) checkFrozen(ctx context.Context) error {
 			selected = append(selected, ws.records[name])
 		}
 	}
-	return ws.refuseFrozen(ctx, selected)
+	return ws.conn.refuseFrozen(ctx, selected)
 }
 
 // readFormerOwners returns the records outside a plan that lose an object to it.
@@ -43,7 +43,7 @@ func (ws *workspace) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*sta
 			if slices.ContainsFunc(owners, func(rec *state.Record) bool { return rec.Address() == at }) {
 				continue
 			}
-			rec, err := ws.store.Read(ctx, at)
+			rec, err := ws.conn.store.Read(ctx, at)
 			if err != nil {
 				return nil, fmt.Errorf("%s: check whether manifest %s is locked: %w", o.Ref, at, err)
 			}
@@ -69,7 +69,7 @@ func (ws *workspace) isMovedOut(former planner.Input, o *plan.Object) bool {
 }
 
 // refuseFrozen returns an error if a record has a mark. It names all manifests that have the first mark.
-func (ws *workspace) refuseFrozen(ctx context.Context, written []*state.Record) error {
+func (conn *connection) refuseFrozen(ctx context.Context, written []*state.Record) error {
 	var first *state.Record
 	var locked []target.Target
 	for _, rec := range written {
@@ -78,7 +78,7 @@ func (ws *workspace) refuseFrozen(ctx context.Context, written []*state.Record) 
 		}
 		first = cmp.Or(first, rec)
 		if rec.Freeze.IsSame(first.Freeze) {
-			locked = append(locked, ws.lookup.Describe(ctx, rec.Address()))
+			locked = append(locked, conn.lookup.Describe(ctx, rec.Address()))
 		}
 	}
 	if first == nil {
@@ -107,9 +107,9 @@ func describeFreeze(rec *state.Record) string {
 }
 
 // checkHome refuses a second record for a manifest, and objects that a record in its namespace must not list.
-func (ws *workspace) checkHome(ctx context.Context, inputs []planner.Input) error {
+func (conn *connection) checkHome(ctx context.Context, inputs []planner.Input) error {
 	for _, in := range inputs {
-		if in.Record == nil || in.Unselected || (in.Record.Exists && ws.store.Home == "") {
+		if in.Record == nil || in.Unselected || (in.Record.Exists && conn.store.Home == "") {
 			continue
 		}
 		refs := slices.Clone(in.Hooks)
@@ -121,10 +121,10 @@ func (ws *workspace) checkHome(ctx context.Context, inputs []planner.Input) erro
 		for _, f := range in.Former {
 			refs = append(refs, f.Entry.Key.Ref())
 		}
-		if err := ws.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
+		if err := conn.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
 			return err
 		}
-		if err := ws.store.CheckInside(ctx, refs...); err != nil {
+		if err := conn.store.CheckInside(ctx, refs...); err != nil {
 			return fmt.Errorf("manifest %s: %w", in.Manifest, err)
 		}
 	}

@@ -33,19 +33,19 @@ func (m removedManifest) isRenamed() bool {
 // findRemovedManifests looks for removed manifests, once in a run. Without a project, a record may
 // belong to any other file. A manifest that wasn't built may have its objects.
 func (f *builtFiles) findRemovedManifests(ctx context.Context) {
-	if f.hasSearched || f.loaded.Project() == "" || len(f.failed) > 0 {
+	if f.hasSearched || f.conn.loaded.Project() == "" || len(f.failed) > 0 {
 		return
 	}
 	f.hasSearched = true
-	found, err := f.lookup.FindRemoved(ctx)
+	found, err := f.conn.lookup.FindRemoved(ctx)
 	for _, at := range found {
-		rec, readErr := f.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
+		rec, readErr := f.conn.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
 		err = errors.Join(err, readErr)
 		if readErr != nil || !rec.Exists {
 			continue
 		}
 		m := findHeir(rec, f.results)
-		isOfOther, listErr := f.lookup.IsOfOtherInstallation(ctx, rec)
+		isOfOther, listErr := f.conn.lookup.IsOfOtherInstallation(ctx, rec)
 		err = errors.Join(err, listErr)
 		if m.isRenamed() || !isOfOther {
 			f.removed = append(f.removed, m)
@@ -53,7 +53,7 @@ func (f *builtFiles) findRemovedManifests(ctx context.Context) {
 	}
 	f.searchErr = err
 	for _, m := range slice.Filter(f.removed, removedManifest.isRenamed) {
-		f.renamed = append(f.renamed, m.record.Address())
+		f.conn.renamed = append(f.conn.renamed, m.record.Address())
 	}
 }
 
@@ -106,16 +106,16 @@ func (f *builtFiles) newRemovedFinding(ctx context.Context, m removedManifest, p
 		finding.Type = plan.TypeRecord
 		return finding
 	}
-	source := f.loaded.Source
+	source := f.conn.loaded.Source
 	finding.IsDifference = prunes && len(source.Manifests) == 0 && len(source.Tags) == 0
 	return finding
 }
 
 func (f *builtFiles) describeRemoved(ctx context.Context, m removedManifest) string {
-	t := f.lookup.Describe(ctx, m.record.Address())
+	t := f.conn.lookup.Describe(ctx, m.record.Address())
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s",
-		t.Manifest, f.loaded.File.Path, wording.Count(m.objects, "object"))
-	rec := f.records[m.heir]
+		t.Manifest, f.conn.loaded.File.Path, wording.Count(m.objects, "object"))
+	rec := f.ws.records[m.heir]
 	if rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s",
 			text, m.heir, m.inherited, t.Command("state rename", m.heir))
@@ -137,7 +137,7 @@ func (f *builtFiles) describeReleaseRenames(m removedManifest) []string {
 	}
 	var out []string
 	for _, r := range f.results {
-		isNew := f.records[r.Manifest].Manifest == old || !f.records[r.Manifest].Exists
+		isNew := f.ws.records[r.Manifest].Manifest == old || !f.ws.records[r.Manifest].Exists
 		if isNew && slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Name == r.Manifest }) {
 			out = append(out, fmt.Sprintf("manifest %s installs a new release %[1]s. If it is the new name of manifest %s, keep that release with helm.release: %[2]s",
 				r.Manifest, old))
@@ -151,8 +151,9 @@ func (f *builtFiles) finishRenames(ctx context.Context) error {
 	var failed []error
 	for _, m := range f.removed {
 		old := m.record
-		if m.isRenamed() && f.loaded.Selected[m.heir] {
-			failed = append(failed, edit.RenameTo(ctx, f.lookup, old.Address(), m.heir, cmp.Or(old.Qualifier, f.loaded.Source.Environment)))
+		if m.isRenamed() && f.conn.loaded.Selected[m.heir] {
+			qualifier := cmp.Or(old.Qualifier, f.conn.loaded.Source.Environment)
+			failed = append(failed, edit.RenameTo(ctx, f.conn.lookup, old.Address(), m.heir, qualifier))
 		}
 	}
 	return errors.Join(failed...)

@@ -37,7 +37,7 @@ type wayBack struct {
 
 // restorePlan is the plan of a wayBack.
 type restorePlan struct {
-	*comparison
+	compared    *comparison
 	restoration *rollback.Restoration
 	// readErr is set if secret values have changed, and an object that may depend on them couldn't be read.
 	readErr error
@@ -45,7 +45,7 @@ type restorePlan struct {
 
 // newWayBack begins the way back to the start of a run, with the rules of its plan.
 func (c *comparison) newWayBack() wayBack {
-	way := wayBack{rules: c.rules, hasher: c.newHasherForUndo(), policy: c.newRestoringPolicy()}
+	way := wayBack{rules: c.ws.rules, hasher: c.ws.newHasherForUndo(), policy: c.newRestoringPolicy()}
 	way.policy.Prune = true
 	return way
 }
@@ -73,7 +73,7 @@ func (b wayBack) planToStart(ctx context.Context, conn *connection, start *rollb
 	if err != nil {
 		return nil, err
 	}
-	start.Review(p.restoration, p.Plan)
+	start.Review(p.restoration, p.compared.Plan)
 	return p, nil
 }
 
@@ -87,25 +87,25 @@ func (b wayBack) plan(ctx context.Context, conn *connection) (*restorePlan, erro
 	ws.hasher = p.restoration.Hasher(b.hasher.Hide)
 	ws.hasher.IsKeyLost = b.hasher.IsKeyLost
 	ws.hasher.Secrets = b.hasher.Secrets
-	p.comparison, err = b.compare(ctx, ws, p.restoration)
+	p.compared, err = b.compare(ctx, ws, p.restoration)
 	if err != nil {
 		return nil, err
 	}
-	hasLeftObjects := p.restoration.LeaveUnwritable(p.Plan)
+	hasLeftObjects := p.restoration.LeaveUnwritable(p.compared.Plan)
 	if hasLeftObjects {
-		p.comparison, err = b.compare(ctx, ws, p.restoration)
+		p.compared, err = b.compare(ctx, ws, p.restoration)
 		if err != nil {
 			return nil, err
 		}
 	}
-	p.completePlan()
+	p.compared.completePlan()
 	return p, nil
 }
 
 // restoreObjects finds the desired objects. If secret values have changed since the destination, that takes further reads.
 func (b wayBack) restoreObjects(ctx context.Context, ws *workspace) (*restorePlan, error) {
 	destination := b.destination
-	live, err := ws.readLive(ctx, destination.ToRead())
+	live, err := ws.conn.readLive(ctx, destination.ToRead())
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (b wayBack) restoreObjects(ctx context.Context, ws *workspace) (*restorePla
 	if len(namespaces) == 0 {
 		return &restorePlan{restoration: restoration}, nil
 	}
-	followers, err := ws.readLive(ctx, destination.ListFollowers())
+	followers, err := ws.conn.readLive(ctx, destination.ListFollowers())
 	if err != nil {
 		return nil, err
 	}
@@ -148,24 +148,24 @@ func (b wayBack) compare(ctx context.Context, ws *workspace, r *rollback.Restora
 	policy.Replaceable = b.destination.ListReplaceable()
 	settings := ws.preparePlanner(policy)
 	settings.CheckNeededSecrets = r.CheckNeededSecrets(func(ref object.Ref) rollback.Live {
-		return ws.readSecret(ctx, ref)
+		return ws.conn.readSecret(ctx, ref)
 	})
 	return ws.compare(ctx, settings, ws.inputs)
 }
 
 // findRemaining compares the objects of an applied plan with the cluster again. It returns those that still differ.
-func (p *restorePlan) findRemaining(ctx context.Context, held locks) ([]rollback.Lost, error) {
-	inputs := slices.Clone(p.inputs)
+func (c *comparison) findRemaining(ctx context.Context, held locks) ([]rollback.Lost, error) {
+	inputs := slices.Clone(c.ws.inputs)
 	for i, in := range inputs {
 		if session, isHeld := held[in.Manifest]; isHeld {
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
 	}
-	again, err := p.newComparer().Plan(ctx, inputs)
+	again, err := c.newComparer().Plan(ctx, inputs)
 	if err != nil {
 		return nil, fmt.Errorf("compare the objects with the cluster again: %w", err)
 	}
-	return rollback.ListRemaining(p.Plan, again.Plan), nil
+	return rollback.ListRemaining(c.Plan, again.Plan), nil
 }
 
 // findFailedRead returns an error if the request for a built-in object has failed. Without that object, a caBundle or

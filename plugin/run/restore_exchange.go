@@ -38,15 +38,15 @@ func (u *exchangeUndo) restore(ctx context.Context, written []*plan.Object) (los
 		}
 	}
 	start := u.describeFailedRun(written, way.hasher).FindStart()
-	p, err := way.planToStart(ctx, c.connection, start)
+	p, err := way.planToStart(ctx, c.conn, start)
 	if err != nil {
 		return nil, err
 	}
-	if err := u.write(ctx, p.comparison); err != nil {
+	if err := u.write(ctx, p.compared); err != nil {
 		return nil, err
 	}
 	for _, l := range start.Lost {
-		isPlanned := slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Ref == l.Ref })
+		isPlanned := slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Ref == l.Ref })
 		if !isPlanned {
 			return nil, errors.New(l.String())
 		}
@@ -68,14 +68,14 @@ func (u *exchangeUndo) describeFailedRun(written []*plan.Object, hasher mask.Has
 		failed.Written[o.Ref] = true
 		existed[o.Ref] = o.Live != nil
 	}
-	for name, rec := range u.applied.records {
+	for name, rec := range u.tx.records {
 		failed.Before[name] = rec.WithEntries(slice.Filter(rec.Entries, func(e state.Entry) bool { return existed[e.Key.Ref()] }))
 	}
 	return failed
 }
 
 func (u *exchangeUndo) write(ctx context.Context, c *comparison) error {
-	graph, err := order.ForPlan(c.Plan.Objects, c.rules)
+	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
 func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) func() ([]cluster.Right, error) {
 	needed := append(recordRights(toLock), objectRights(c.Plan.Objects)...)
-	return cluster.ReadAhead(func() ([]cluster.Right, error) { return c.lookup.FindMissingRights(ctx, needed) })
+	return cluster.ReadAhead(func() ([]cluster.Right, error) { return c.conn.lookup.FindMissingRights(ctx, needed) })
 }
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
@@ -61,7 +61,7 @@ func mayGrantRights(ctx context.Context, c *comparison) bool {
 	if i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := c.lookup.FindMissingRights(ctx, objectRights(granting))
+	missing, err := c.conn.lookup.FindMissingRights(ctx, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 

@@ -118,13 +118,13 @@ func (r *Rollback) plan(ctx context.Context) error {
 		return err
 	}
 	r.current = p
-	p.Plan.PrependFindings(ws.remarks)
-	p.restoration.Announce(p.Plan, p.steps...)
-	order.CheckStages(p.Plan, r.orderStages())
+	p.compared.Plan.PrependFindings(ws.remarks)
+	p.restoration.Announce(p.compared.Plan, p.steps...)
+	order.CheckStages(p.compared.Plan, r.orderStages())
 
-	r.proposal = newProposal(p.comparison, r.options, "Roll back to "+p.describeDestination())
+	r.proposal = newProposal(p.compared, r.options, "Roll back to "+p.describeDestination())
 	r.queueBehindRuns()
-	if err := p.restoration.Check(p.Plan, r.own.KeepSecrets); err != nil {
+	if err := p.restoration.Check(p.compared.Plan, r.own.KeepSecrets); err != nil {
 		r.refusalErr = host.Refuse("%w\nnothing was written", err)
 	}
 	return nil
@@ -159,7 +159,7 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if err == nil && r.mayWrite() {
 		w.result.KeptFields = r.current.restoration.ListKeptFields(r.Plan())
 	}
-	if r.planned.needsAdvice(ctx, err) {
+	if r.conn.needsAdvice(ctx, err) {
 		w.result.Next = r.planned.suggestInspection(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
 			w.result.Next.Rollbacks = r.suggestRetry()
@@ -182,11 +182,11 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// Store the intent, write the objects, and compare them with the revision again.
-	if err := p.ensureHashKey(ctx); err != nil {
+	if err := p.compared.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	tx := w.begin(ctx, p.comparison, p.describe)
-	findRemaining := sync.OnceValues(func() ([]rollback.Lost, error) { return p.findRemaining(ctx, tx.held) })
+	tx := w.begin(ctx, p.compared, p.describe)
+	findRemaining := sync.OnceValues(func() ([]rollback.Lost, error) { return p.compared.findRemaining(ctx, tx.held) })
 	compareAhead := func() { _, _ = findRemaining() } // prove gets the result
 	err := w.writeObjects(ctx, tx, schedule{stages: r.orderStages(), besideSave: compareAhead})
 	if err == nil {
@@ -202,21 +202,21 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.comparison, tx.journal.Histories())
-	w.warnAboutUnready(ctx, p.comparison, tx.outcome)
-	w.updateFormerOwners(ctx, p.comparison, tx.outcome)
+	w.dropUnchangedSecrets(ctx, p.compared, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.compared, tx.outcome)
+	w.updateFormerOwners(ctx, p.compared, tx.outcome)
 	if err == nil {
-		w.confirmUnchanged(ctx, p.comparison, tx, p.describe)
+		w.confirmUnchanged(ctx, p.compared, tx, p.describe)
 	}
 	return tx.outcome, err
 }
 
 // finishUnchangedRollback ends a rollback whose revision is live.
 func finishUnchangedRollback(ctx context.Context, w *writer, p *revisionPlan) error {
-	w.dropUnchangedSecrets(ctx, p.comparison, nil)
-	if err := w.judgeUnchanged(p.Plan); err != nil {
+	w.dropUnchangedSecrets(ctx, p.compared, nil)
+	if err := w.judgeUnchanged(p.compared.Plan); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.comparison, &transaction{}, p.describe)
+	w.confirmUnchanged(ctx, p.compared, &transaction{}, p.describe)
 	return nil
 }

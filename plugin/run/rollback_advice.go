@@ -16,17 +16,18 @@ import (
 // suggestRetry returns the commands for a refused rollback. None helps if it would leave the current image.
 func (r *Rollback) suggestRetry() []string {
 	p := r.current
-	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.Plan).LostImages) > 0 {
+	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.compared.Plan).LostImages) > 0 {
 		return nil
 	}
-	return p.targets.formatRollbacks(r.options.Plan.FieldManager, rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()})
+	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
+	return r.conn.targets.formatRollbacks(r.options.Plan.FieldManager, retry)
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
 func (r *Rollback) findRetryFlags() []string {
 	p := r.current
 	user := r.options.Plan
-	secrets := p.restoration.AdviseOnSecrets(p.Plan)
+	secrets := p.restoration.AdviseOnSecrets(p.compared.Plan)
 	isRefused := func(ref object.Ref) bool { return p.restoration.Refused[ref] != "" }
 	staysWithCurrent := r.own.KeepSecrets && !slices.ContainsFunc(secrets.Restorable, isRefused) // the earlier values may be revoked
 	flags := map[string]bool{
@@ -39,7 +40,7 @@ func (r *Rollback) findRetryFlags() []string {
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
 	var wanted, impossible []string
-	for _, o := range p.Plan.Objects {
+	for _, o := range p.compared.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
 		if !o.IsRemovedFromFiles() { // a held-back deletion turns --prune off, since the filter below only omits desired objects
 			o = o.FindObstacle()
@@ -66,7 +67,7 @@ func (r *Rollback) findRetryFlags() []string {
 		}
 	}
 	switch {
-	case len(p.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
+	case len(p.compared.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
 		filter := formatFilter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted)
 		arguments = append(arguments, "--diff-filter", filter)
 	case len(impossible) > 0:

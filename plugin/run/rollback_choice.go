@@ -35,11 +35,11 @@ func newChoice(
 	if own.To == 0 {
 		c.older, err = rollback.Timeline(past.Revisions).ListDestinations(past.HasRun)
 		if err != nil {
-			return nil, ws.suggestHistory(name, host.Refuse("%w", err))
+			return nil, ws.conn.suggestHistory(name, host.Refuse("%w", err))
 		}
 	}
 	if !policy.ChangeNamespace {
-		c.onlyNamespace, err = ws.lookup.FindOnlyNamespace(ctx, ws.targets[name], ws.records[name])
+		c.onlyNamespace, err = ws.conn.lookup.FindOnlyNamespace(ctx, ws.conn.targets[name], ws.records[name])
 		if err != nil {
 			return nil, err
 		}
@@ -50,7 +50,7 @@ func newChoice(
 	}
 	if !isFound {
 		err := host.Refuse("its record has two installations, and no such revision was applied to namespace %s", c.onlyNamespace)
-		return nil, ws.suggestHistory(name, err)
+		return nil, ws.conn.suggestHistory(name, err)
 	}
 	return c, nil
 }
@@ -61,7 +61,7 @@ func (c *choice) advance(ws *workspace) (isFound bool, err error) {
 	for i, number := range c.older {
 		destination, err := rollback.FindRevision(c.past, number, ws.records[name])
 		if err != nil {
-			return false, ws.suggestHistory(name, err)
+			return false, ws.conn.suggestHistory(name, err)
 		}
 		destination.HashKey = ws.hasher.Key
 		destination.RestoresSecrets = c.own.RestoreSecrets
@@ -91,7 +91,7 @@ func (c *choice) skipLive(ctx context.Context, ws *workspace) (*revisionPlan, er
 		if err != nil {
 			return nil, err
 		}
-		if !p.restoration.IsLive(p.Plan) {
+		if !p.restoration.IsLive(p.compared.Plan) {
 			ws.remarks.Add(skipped...)
 			*c = tried
 			return p, nil

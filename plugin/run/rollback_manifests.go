@@ -75,7 +75,7 @@ func (r *Rollback) planSeveral(ctx context.Context, ws *workspace, choices []*ch
 	if err != nil {
 		return nil, err
 	}
-	unsettled := slice.Reject(choices, func(c *choice) bool { return c.isSettled(p.Plan) })
+	unsettled := slice.Reject(choices, func(c *choice) bool { return c.isSettled(p.compared.Plan) })
 	if len(unsettled) == 0 {
 		return p, nil
 	}
@@ -110,7 +110,7 @@ func (r *Rollback) startChoice(ctx context.Context, ws *workspace, histories rol
 	case r.series != nil:
 		start, err := r.series.FindStart(name)
 		if err != nil {
-			return nil, ws.suggestHistory(name, host.Refuse("%w", err))
+			return nil, ws.conn.suggestHistory(name, host.Refuse("%w", err))
 		}
 		own.To = start.Number
 	case !isOpen(name) && slices.ContainsFunc(r.manifests, isOpen): // the rollback only has to finish the others

@@ -56,22 +56,22 @@ func readRecordsToRollBack(
 	if err != nil {
 		return nil, err
 	}
-	ws.readHashKeyAhead(ctx)
-	ws.client.ReadSchemasAhead(ctx)
-	ws.lookup.Reader.ListAhead(ctx)
+	ws.conn.readHashKeyAhead(ctx)
+	ws.conn.client.ReadSchemasAhead(ctx)
+	ws.conn.lookup.Reader.ListAhead(ctx)
 	if file.Source.Environment == "" { // otherwise only the records tell the names of the histories
-		ws.earlyHistories = ws.store.WithEarlyHistories(ctx, names)
+		ws.conn.earlyHistories = ws.conn.store.WithEarlyHistories(ctx, names)
 	}
-	ws.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
+	ws.conn.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
 	for _, name := range names {
 		if err := addRecordToRollBack(ctx, ws, name, o.Plan.FieldManager); err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
 	}
-	if err := checkOneEnvironment(ws.targets); err != nil {
+	if err := checkOneEnvironment(ws.conn.targets); err != nil {
 		return nil, err
 	}
-	ws.loaded = file.Source.WithoutFiles()
+	ws.conn.loaded = file.Source.WithoutFiles()
 
 	key, err := ws.awaitHashKey(ctx)
 	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
@@ -83,9 +83,9 @@ func readRecordsToRollBack(
 }
 
 func addRecordToRollBack(ctx context.Context, ws *workspace, name, manager string) error {
-	err := ws.findTarget(ctx, ws.lookup.NewRequest(target.Undo, name))
+	err := ws.findTarget(ctx, ws.conn.lookup.NewRequest(target.Undo, name))
 	if host.IsRefused(ctx, err) {
-		return ws.suggestHistory(name, err)
+		return ws.conn.suggestHistory(name, err)
 	}
 	if err != nil {
 		return err
@@ -104,18 +104,18 @@ func addRecordToRollBack(ctx context.Context, ws *workspace, name, manager strin
 }
 
 func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record) error {
-	if err := ws.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+	if err := ws.conn.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return err
 	}
 	if rec.Exists {
-		return ws.lookup.CheckProject(ctx, rec)
+		return ws.conn.lookup.CheckProject(ctx, rec)
 	}
 	if len(rec.Siblings) > 0 {
-		lines := append([]string{records.DescribeMissing(rec)}, ws.lookup.DescribeStrays(rec)...)
+		lines := append([]string{records.DescribeMissing(rec)}, ws.conn.lookup.DescribeStrays(rec)...)
 		return errors.New(strings.Join(lines, "\n"))
 	}
 	return fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests%s",
-		ws.client.Context().Context, ws.lookup.SuggestHelm(ctx, rec.Manifest))
+		ws.conn.client.Context().Context, ws.conn.lookup.SuggestHelm(ctx, rec.Manifest))
 }
 
 // suggestHistory ends an error with the command that lists the revisions.
@@ -152,14 +152,14 @@ func planSteps(
 		way.keepers = append(way.keepers, &secrethistory.Keeper{Store: ws.openSecretHistory(s.Manifest)})
 	}
 
-	p, err := way.plan(ctx, ws.connection)
+	p, err := way.plan(ctx, ws.conn)
 	if err != nil {
 		return nil, err
 	}
 	if p.readErr != nil {
 		return nil, p.readErr
 	}
-	p.Plan.PrependFindings(remarks)
+	p.compared.Plan.PrependFindings(remarks)
 	return &revisionPlan{restorePlan: p, steps: steps, destinations: destinations}, nil
 }
 
@@ -195,8 +195,9 @@ func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
 func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
 	to := p.steps[i].To
-	it := p.newIntent(m)
-	it.Marks = history.Marks{Hasher: mask.Hasher{Key: p.hasher.Key}} // the hashes of the revision may be guesses
+	c := p.compared
+	it := c.newIntent(m)
+	it.Marks = history.Marks{Hasher: mask.Hasher{Key: c.ws.hasher.Key}} // the hashes of the revision may be guesses
 	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, HasChanges: to.Uncommitted})
 	it.SetCharts(m.Record, to.Charts, to.Settings.Renderings)
 	it.Revision.RollbackFrom = p.steps[i].From.Number
@@ -211,13 +212,13 @@ func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	it.Revision.Settings.FileImages = to.Settings.FileImages
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
-	in := *p.findInput(m.Name)
+	in := *c.ws.findInput(m.Name)
 	in.Objects = nil
 	it.Record.CreatedNamespaces = listNamespacesToRecord(in, false)
-	if !p.Plan.Partial(m.Name) {
-		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, p.Plan)
+	if !c.Plan.Partial(m.Name) {
+		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, c.Plan)
 	}
-	if plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
+	if plan.CountHeld(c.Plan.Leftover) > 0 { // the next rollback then continues this one
 		it.Record.Result = state.ResultPartial
 	}
 	return it
@@ -237,7 +238,7 @@ func restoreDeleteHooks(to history.Revision, rec *state.Record, p *plan.Plan) []
 func (p *revisionPlan) prove(ctx context.Context, held locks, findRemaining func() ([]rollback.Lost, error)) error {
 	remaining, err := findRemaining()
 	if len(remaining) == 0 {
-		return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
+		return errors.Join(err, plan.UncheckedError(p.compared.Plan.Leftover))
 	}
 	failed := []error{fmt.Errorf("the cluster doesn't match %s", p.describeDestination())}
 	for _, l := range remaining {

@@ -17,15 +17,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
-// newPlanned returns a plan without files and without a cluster.
 func newPlanned(p *plan.Plan) *Planned {
+	compared := newComparison(p)
+	return &Planned{Plan: p, compared: compared, files: &builtFiles{conn: compared.conn, ws: compared.ws}}
+}
+
+// newComparison returns a plan without files and without a cluster.
+func newComparison(p *plan.Plan) *comparison {
 	conn := &connection{
 		loader: &input.Loader{Host: host.Host{Clock: clock.RealClock{}}},
 		loaded: input.Source{}.WithoutFiles(),
 		lookup: &records.Lookup{},
 	}
 	ws := conn.newWorkspace(nil)
-	return &Planned{comparison: &comparison{workspace: ws, Plan: p}, files: &builtFiles{workspace: ws}}
+	return &comparison{conn: conn, ws: ws, Plan: p}
 }
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has
@@ -60,7 +65,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			if c.destroys {
 				d := &Destroy{options: c.options}
-				d.propose(newPlanned(&c.plan).comparison)
+				d.propose(newComparison(&c.plan))
 				require.NoError(t, d.review(t.Context()))
 				require.Equal(t, c.question, d.Question())
 				return

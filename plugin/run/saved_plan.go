@@ -41,10 +41,10 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if len(failed) > 0 {
 		return errors.Join(append(failed, errors.New("the plan is not saved"))...)
 	}
-	if err := p.loaded.NeedRecord(); err != nil {
+	if err := p.compared.conn.loaded.NeedRecord(); err != nil {
 		return err
 	}
-	f, err := p.makePlanFile(ctx, flags, nil)
+	f, err := p.files.makePlanFile(ctx, p.Plan, flags, nil)
 	if err != nil {
 		return err
 	}
@@ -73,25 +73,25 @@ func (p *Planned) DescribeObstacle() string {
 
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
-func (p *Planned) makePlanFile(
-	ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource,
+func (f *builtFiles) makePlanFile(
+	ctx context.Context, p *plan.Plan, flags map[string][]string, keyFrom *saved.KeySource,
 ) (*saved.File, error) {
-	key, from, err := planKey(p.loader, p.hasher, keyFrom)
+	key, from, err := planKey(f.conn.loader, f.ws.hasher, keyFrom)
 	if err != nil {
 		return nil, err
 	}
-	uid, err := p.client.ClusterUID(ctx)
+	uid, err := f.conn.client.ClusterUID(ctx)
 	if err != nil {
 		return nil, err
 	}
-	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: p.masker(false)}, saved.About{
-		Created:     p.loader.Clock.Now(),
-		ToolVersion: p.loader.Version,
+	file, err := saved.Make(p, saved.Digester{Key: key, Masker: f.ws.masker(false)}, saved.About{
+		Created:     f.conn.loader.Clock.Now(),
+		ToolVersion: f.conn.loader.Version,
 		ClusterUID:  uid,
 		Flags:       flags,
 		KeyedBy:     from,
-		Hooks:       p.files.releases().HooksToSave(p.Plan),
-		Releases:    p.files.releases().ToSave(),
+		Hooks:       f.releases().HooksToSave(p),
+		Releases:    f.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply",
@@ -100,9 +100,9 @@ func (p *Planned) makePlanFile(
 	if err != nil {
 		return nil, err
 	}
-	f.Values = hashValues(p.loaded.Overrides, key)
-	f.Images = p.files.images.list
-	return f, nil
+	file.Values = hashValues(f.conn.loaded.Overrides, key)
+	file.Images = f.images.list
+	return file, nil
 }
 
 // planKey returns the hash key for a saved plan and its source. required is the source to use. If
@@ -134,20 +134,20 @@ func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource
 }
 
 // check returns an error if a plan differs from the saved one.
-func (s *SavedPlan) check(ctx context.Context, p *Planned) error {
-	uid, err := p.client.ClusterUID(ctx)
+func (s *SavedPlan) check(ctx context.Context, f *builtFiles, p *plan.Plan) error {
+	uid, err := f.conn.client.ClusterUID(ctx)
 	if err != nil {
 		return err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p.Plan, uid))
+	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p, uid))
 	if other != "" {
 		return s.outdatedError([]string{other})
 	}
-	if p.Plan.DeletionExcess != "" { // a new plan wouldn't help
-		return host.Refuse("nothing of the plan in %s was written, because %s", s.Path, p.Plan.DeletionExcess)
+	if p.DeletionExcess != "" { // a new plan wouldn't help
+		return host.Refuse("nothing of the plan in %s was written, because %s", s.Path, p.DeletionExcess)
 	}
-	current, err := p.makePlanFile(ctx, s.File.Flags, &s.File.KeyedBy)
+	current, err := f.makePlanFile(ctx, p, s.File.Flags, &s.File.KeyedBy)
 	if err != nil {
 		return err
 	}
@@ -158,13 +158,13 @@ func (s *SavedPlan) check(ctx context.Context, p *Planned) error {
 	if len(changes) > 0 {
 		return s.outdatedError(changes)
 	}
-	return s.checkDeletions(ctx, p, current)
+	return s.checkDeletions(ctx, f.conn, p, current)
 }
 
 // checkDeletions refuses a plan that lacks a saved deletion, unless the object is already deleted.
-func (s *SavedPlan) checkDeletions(ctx context.Context, p *Planned, current *saved.File) error {
+func (s *SavedPlan) checkDeletions(ctx context.Context, conn *connection, p *plan.Plan, current *saved.File) error {
 	entries := saved.ListDroppedDeletions(s.File, current)
-	live, err := inventory.Live(ctx, p.client, entries)
+	live, err := inventory.Live(ctx, conn.client, entries)
 	if err != nil {
 		return fmt.Errorf("check the deletions of %s: %w", s.Path, err)
 	}
@@ -183,8 +183,8 @@ func (s *SavedPlan) checkDeletions(ctx context.Context, p *Planned, current *sav
 		return nil
 	}
 	err = s.outdatedError(changes)
-	isNewInstallation := func(m plan.Manifest) bool { return p.targets[m.Name].HasOthers && !m.Record.Exists }
-	if slices.ContainsFunc(p.Plan.Manifests, isNewInstallation) {
+	isNewInstallation := func(m plan.Manifest) bool { return conn.targets[m.Name].HasOthers && !m.Record.Exists }
+	if slices.ContainsFunc(p.Manifests, isNewInstallation) {
 		return fmt.Errorf("%w\nif an older version saved this plan with --change-namespace, pass that flag again", err)
 	}
 	return err

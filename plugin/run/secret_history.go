@@ -16,10 +16,10 @@ import (
 
 func (ws *workspace) openSecretHistory(manifest string) secrethistory.Store {
 	return secrethistory.Store{
-		Client: ws.client,
+		Client: ws.conn.client,
 		Record: ws.records[manifest].Address(),
 		Hasher: mask.Hasher{Key: ws.hasher.Key},
-		Labels: ws.findOwnLabels(ws.records[manifest]),
+		Labels: ws.conn.findOwnLabels(ws.records[manifest]),
 	}
 }
 
@@ -30,32 +30,32 @@ func (ws *workspace) newSecretKeepers() map[string]*secrethistory.Keeper {
 		if in.Record != nil && !in.Unselected {
 			keepers[in.Manifest] = &secrethistory.Keeper{
 				Store: ws.openSecretHistory(in.Manifest),
-				Clock: ws.loader.Clock,
+				Clock: ws.conn.loader.Clock,
 			}
 		}
 	}
 	return keepers
 }
 
-func (ws *workspace) newQuotaClient(keepers map[string]*secrethistory.Keeper) *secrethistory.QuotaClient {
+func (conn *connection) newQuotaClient(keepers map[string]*secrethistory.Keeper) *secrethistory.QuotaClient {
 	return &secrethistory.QuotaClient{
-		Client:  ws.client,
+		Client:  conn.client,
 		Keepers: slices.Collect(maps.Values(keepers)),
-		Clock:   ws.loader.Clock,
+		Clock:   conn.loader.Clock,
 	}
 }
 
 // dropUnchangedSecrets obeys --secret-history=false for the manifests whose history the run hasn't written.
 func (w *writer) dropUnchangedSecrets(ctx context.Context, c *comparison, written map[string]*history.Writer) {
-	if !c.dropsSecrets {
+	if !c.conn.dropsSecrets {
 		return
 	}
 	for _, m := range c.Plan.Manifests {
 		if m.Record == nil || !m.Record.Exists || written[m.Name] != nil {
 			continue
 		}
-		namespaces := secrethistory.ListNamespaces(m.Record, c.readHistory(ctx, m.Record))
-		err := c.openSecretHistory(m.Name).Delete(ctx, namespaces)
+		namespaces := secrethistory.ListNamespaces(m.Record, c.ws.readHistory(ctx, m.Record))
+		err := c.ws.openSecretHistory(m.Name).Delete(ctx, namespaces)
 		journal.NoteLeftSecrets(&w.result.Findings, m.Name, err)
 	}
 }

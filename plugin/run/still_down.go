@@ -21,7 +21,7 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 		entries = append(entries, state.Entry{Key: o.Key})
 	}
 	scrub := c.Plan.NewReasonScrubber()
-	live, err := c.readLive(ctx, entries)
+	live, err := c.conn.readLive(ctx, entries)
 	for _, o := range candidates {
 		now := live[o.Ref].Body
 		if err != nil || live[o.Ref].Err != nil { // the plan has the last known state

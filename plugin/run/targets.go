@@ -57,7 +57,7 @@ func (all targets) hasSameRecords(others targets) bool {
 
 // findTarget sets the target and the record of a manifest.
 func (ws *workspace) findTarget(ctx context.Context, q target.Request) error {
-	t, rec, err := ws.lookup.Find(ctx, q)
+	t, rec, err := ws.conn.lookup.Find(ctx, q)
 	if err != nil {
 		return err
 	}
@@ -68,48 +68,48 @@ func (ws *workspace) setTarget(t target.Target, rec *state.Record) error {
 	if rec.BodiesErr != nil { // the guards need the uids and the applied values
 		return fmt.Errorf("read the record of manifest %s: %w", rec.Address(), rec.BodiesErr)
 	}
-	ws.targets[t.Manifest] = t
+	ws.conn.targets[t.Manifest] = t
 	ws.records[t.Manifest] = rec
 	return nil
 }
 
 // correctTargets finds the targets again with the facts of a build, and reports whether one has another record.
 func (f *builtFiles) correctTargets(ctx context.Context) (bool, error) {
-	likely := maps.Clone(f.targets)
+	likely := maps.Clone(f.conn.targets)
 	if err := f.findTargets(ctx); err != nil {
 		return false, err
 	}
-	return !maps.EqualFunc(likely, f.targets, func(a, b target.Target) bool { return a.Record == b.Record }), nil
+	return !maps.EqualFunc(likely, f.conn.targets, func(a, b target.Target) bool { return a.Record == b.Record }), nil
 }
 
 // findTargets sets the targets of all manifests in the file. Before the first build, they are only the likely ones.
 func (f *builtFiles) findTargets(ctx context.Context) error {
-	if !f.loaded.IsRecorded {
-		f.targets[""] = f.lookup.NewRequest(target.Build, "").Describe(state.Header{})
+	if !f.conn.loaded.IsRecorded {
+		f.conn.targets[""] = f.conn.lookup.NewRequest(target.Build, "").Describe(state.Header{})
 		return nil
 	}
 	var names []string
-	for _, m := range f.loaded.FileManifests() {
+	for _, m := range f.conn.loaded.FileManifests() {
 		names = append(names, m.Name)
 	}
-	f.lookup.ReadAhead(ctx, names)
+	f.conn.lookup.ReadAhead(ctx, names)
 	findFormer := func(t target.Target, missing *state.Record) (*state.Record, error) {
 		return f.findFormerRecord(ctx, t, missing)
 	}
 	for _, name := range names {
-		q := f.lookup.NewRequest(target.Build, name)
+		q := f.conn.lookup.NewRequest(target.Build, name)
 		q.Moves = f.changesNamespace
 		q.Built = f.built[name]
-		t, rec, err := f.lookup.FindWithRenames(ctx, q, findFormer)
-		if host.IsRefused(ctx, err) && !f.loaded.Selected[name] { // the run doesn't write it, so any record serves
+		t, rec, err := f.conn.lookup.FindWithRenames(ctx, q, findFormer)
+		if host.IsRefused(ctx, err) && !f.conn.loaded.Selected[name] { // the run doesn't write it, so any record serves
 			q.Qualifier = new("")
 			q.Built = nil
-			t, rec, err = f.lookup.FindWithRenames(ctx, q, findFormer)
+			t, rec, err = f.conn.lookup.FindWithRenames(ctx, q, findFormer)
 		}
 		if err != nil {
 			return err
 		}
-		if err := f.setTarget(t, rec); err != nil {
+		if err := f.ws.setTarget(t, rec); err != nil {
 			return err
 		}
 	}
@@ -140,18 +140,18 @@ func (f *builtFiles) findFormerRecord(ctx context.Context, t target.Target, miss
 	if f.built[t.Manifest] == nil {
 		return nil, nil
 	}
-	stray, err := findContinuedStray(ctx, f.lookup, t, missing, f.results)
+	stray, err := findContinuedStray(ctx, f.conn.lookup, t, missing, f.results)
 	if err != nil {
 		return nil, err
 	}
 	if stray != nil {
 		return stray, nil
 	}
-	if f.loaded.Selected[t.Manifest] {
+	if f.conn.loaded.Selected[t.Manifest] {
 		f.findRemovedManifests(ctx)
 	}
 	for _, m := range slices.Backward(f.removed) {
-		if m.heir == t.Manifest && m.isRenamed() && f.lookup.CheckGuards(ctx, m.record.Address()) == nil {
+		if m.heir == t.Manifest && m.isRenamed() && f.conn.lookup.CheckGuards(ctx, m.record.Address()) == nil {
 			return m.record, nil
 		}
 	}
@@ -171,10 +171,10 @@ func findContinuedStray(
 
 // findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
 func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) error {
-	ws.lookup.ReadAhead(ctx, names)
+	ws.conn.lookup.ReadAhead(ctx, names)
 	var results []build.Result
 	findFormer := func(t target.Target, missing *state.Record) (former *state.Record, err error) {
-		if !ws.loaded.File.DescribesProject || len(ws.lookup.FindStrays(missing)) == 0 {
+		if !ws.conn.loaded.File.DescribesProject || len(ws.conn.lookup.FindStrays(missing)) == 0 {
 			return nil, nil
 		}
 		if len(results) == 0 {
@@ -183,10 +183,10 @@ func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) er
 		if err != nil {
 			return nil, fmt.Errorf("find the objects of environment %s: %w", t.Qualifier, err)
 		}
-		return findContinuedStray(ctx, ws.lookup, t, missing, results)
+		return findContinuedStray(ctx, ws.conn.lookup, t, missing, results)
 	}
 	for _, name := range names {
-		t, rec, err := ws.lookup.FindWithRenames(ctx, ws.lookup.NewRequest(target.Undo, name), findFormer)
+		t, rec, err := ws.conn.lookup.FindWithRenames(ctx, ws.conn.lookup.NewRequest(target.Undo, name), findFormer)
 		if err != nil {
 			return err
 		}
@@ -199,9 +199,9 @@ func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) er
 
 // buildUnresolved builds the files without their secret sources.
 func buildUnresolved(ctx context.Context, ws *workspace, namespace string) ([]build.Result, error) {
-	built, err := ws.loader.BuildEach(ctx, ws.loaded, input.BuildOptions{Client: ws.client, Unresolved: true})
+	built, err := ws.conn.loader.BuildEach(ctx, ws.conn.loaded, input.BuildOptions{Client: ws.conn.client, Unresolved: true})
 	if err != nil {
 		return nil, err
 	}
-	return build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.client}, namespace)
+	return build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.conn.client}, namespace)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
@@ -15,6 +16,8 @@ import (
 // begun to write.
 type transaction struct {
 	planned *comparison
+	// records are those that the plan was made from.
+	records map[string]*state.Record
 	held    locks
 	journal *journal.Journal
 	remarks *plan.Findings
@@ -29,19 +32,25 @@ type transaction struct {
 
 // begin describes the run for each locked manifest, and opens its journal.
 func (w *writer) begin(ctx context.Context, c *comparison, describe describer) *transaction {
-	tx := &transaction{planned: c, held: w.held, remarks: &w.result.Findings, keepers: c.newSecretKeepers()}
-	tx.client = c.newQuotaClient(tx.keepers)
+	tx := &transaction{
+		planned: c,
+		records: c.ws.records,
+		held:    w.held,
+		remarks: &w.result.Findings,
+		keepers: c.ws.newSecretKeepers(),
+	}
+	tx.client = c.conn.newQuotaClient(tx.keepers)
 	run := journal.Run{
 		Plan:         c.Plan,
-		Hasher:       c.hasher,
-		Records:      c.records,
-		Home:         c.store.Home,
+		Hasher:       c.ws.hasher,
+		Records:      tx.records,
+		Home:         c.conn.store.Home,
 		Sessions:     map[string]journal.Session{},
 		Keepers:      tx.keepers,
-		Cluster:      c.client,
-		Username:     w.findUsername(ctx, c.client),
+		Cluster:      c.conn.client,
+		Username:     w.findUsername(ctx, c.conn.client),
 		MaxRevisions: w.options.MaxRevisions,
-		DropsSecrets: c.dropsSecrets,
+		DropsSecrets: c.conn.dropsSecrets,
 	}
 	locked := slice.Filter(c.Plan.Manifests, func(m plan.Manifest) bool { return w.held[m.Name] != nil })
 	movedIn := cluster.Map(locked, func(m plan.Manifest) journal.Import {

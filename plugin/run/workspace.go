@@ -52,7 +52,7 @@ type connection struct {
 
 // workspace collects the input of one plan: the records, the desired objects and their rules.
 type workspace struct {
-	*connection
+	conn    *connection
 	records map[string]*state.Record
 	inputs  []planner.Input
 	rules   *rules.Config
@@ -92,13 +92,13 @@ func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Load
 }
 
 func (conn *connection) newWorkspace(config *rules.Config) *workspace {
-	return &workspace{connection: conn, records: map[string]*state.Record{}, rules: config}
+	return &workspace{conn: conn, records: map[string]*state.Record{}, rules: config}
 }
 
 // addInput adds a manifest with its record, and with the objects that outlive its releases. charts are the
 // releases that were rendered for it.
 func (ws *workspace) addInput(in planner.Input, charts []build.Release) {
-	declared, _ := ws.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
+	declared, _ := ws.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
 	in.WaitTimeout = declared.Timeout
 	if in.Record != nil {
 		ws.records[in.Manifest] = in.Record
@@ -127,18 +127,18 @@ func (ws *workspace) warnAboutDamage(rec *state.Record) {
 
 // masker hides secret values in messages, including those that the rules in the files select.
 func (ws *workspace) masker(show bool) mask.Masker {
-	return ws.loader.Masker(show).WithRules(rules.MaskRules(ws.rules))
+	return ws.conn.loader.Masker(show).WithRules(rules.MaskRules(ws.rules))
 }
 
 func (ws *workspace) hideLiveSecrets(secrets *mask.Secrets) {
 	ws.liveSecrets = ws.liveSecrets.With(secrets)
-	if ws.loader.Hide != nil {
-		ws.loader.Hide(secrets)
+	if ws.conn.loader.Hide != nil {
+		ws.conn.loader.Hide(secrets)
 	}
 }
 
 func (ws *workspace) hideReleaseSecrets(revisions ...storage.Release) {
-	ws.hideLiveSecrets(storage.FindSecrets(ws.loader.Masker(false), revisions...))
+	ws.hideLiveSecrets(storage.FindSecrets(ws.conn.loader.Masker(false), revisions...))
 }
 
 // findHelmOnlySecrets returns the value for the field helmOnlySecrets.
@@ -170,10 +170,10 @@ func (ws *workspace) newHasherForLive() mask.Hasher {
 // newReleases returns the releases of built manifests.
 func (ws *workspace) newReleases(results []build.Result) releases.Set {
 	return releases.Set{
-		Client:   ws.client,
+		Client:   ws.conn.client,
 		Results:  results,
 		Records:  ws.records,
-		Selected: ws.loaded.Selected,
+		Selected: ws.conn.loaded.Selected,
 		Hasher:   ws.hasher,
 		Remarks:  &ws.remarks,
 		Hide:     ws.hideReleaseSecrets,
@@ -195,7 +195,7 @@ func (conn *connection) readLive(ctx context.Context, entries []state.Entry) (ma
 
 // readHistory returns the revisions of a record. It has none if they can't be read, because they only serve an advice.
 func (ws *workspace) readHistory(ctx context.Context, rec *state.Record) *history.History {
-	past, err := history.Read(ctx, ws.store, rec, ws.hasher)
+	past, err := history.Read(ctx, ws.conn.store, rec, ws.hasher)
 	if err != nil {
 		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
 		return &history.History{}

@@ -66,7 +66,7 @@ func (w *writer) writeObjects(ctx context.Context, tx *transaction, s schedule) 
 
 func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (apply.Result, error) {
 	c := tx.planned
-	graph, err := order.ForPlan(c.Plan.Objects, c.rules)
+	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
 	if err != nil {
 		return apply.Result{}, err
 	}
@@ -97,23 +97,23 @@ func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (
 // newExecutor returns an executor that writes a plan into the records of a transaction.
 func (w *writer) newExecutor(tx *transaction, c *comparison) *apply.Executor {
 	policy := w.options.Apply
-	policy.WaitRules = c.rules.WaitRules
+	policy.WaitRules = c.ws.rules.WaitRules
 	return &apply.Executor{
 		Client:      tx.client,
 		Sessions:    tx.held.sessions(),
 		Policy:      policy,
 		Concurrency: w.options.Requests,
-		Window:      c.client.Limiter().Window,
-		Clock:       c.loader.Clock,
-		Logs:        c.client,
+		Window:      c.conn.client.Limiter().Window,
+		Clock:       c.conn.loader.Clock,
+		Logs:        c.conn.client,
 		Replan:      c.replan,
 		Restore:     (&exchangeUndo{writer: w, tx: tx, applied: c}).restore,
-		Holders:     c.listOutsideHolders,
-		Hasher:      c.hasher,
+		Holders:     c.ws.listOutsideHolders,
+		Hasher:      c.ws.hasher,
 		Proof:       c.result.Proof,
-		Masker:      new(c.masker(w.options.ShowSecrets)),
+		Masker:      new(c.ws.masker(w.options.ShowSecrets)),
 		Admitted:    c.result.Admitted,
-		FindUsers:   deletion.Recheck(c.client, c.Plan, c.result.Planner.Policy.Policy, c.loader.Clock.Now),
+		FindUsers:   deletion.Recheck(c.conn.client, c.Plan, c.result.Planner.Policy.Policy, c.conn.loader.Clock.Now),
 		Metadata:    state.Metadata{GitCommitHash: tx.commit},
 	}
 }
@@ -121,8 +121,8 @@ func (w *writer) newExecutor(tx *transaction, c *comparison) *apply.Executor {
 // newUndoExecutor is newExecutor for a plan that returns to the start of the run.
 func (w *writer) newUndoExecutor(tx *transaction, c *comparison) *apply.Executor {
 	executor := w.newExecutor(tx, c)
-	executor.Policy = c.undo.Apply
-	executor.Policy.WaitRules = c.rules.WaitRules
+	executor.Policy = c.conn.undo.Apply
+	executor.Policy.WaitRules = c.ws.rules.WaitRules
 	executor.IsUndo = true
 	return executor
 }
@@ -200,7 +200,7 @@ func (w *writer) completeResult(ctx context.Context, c *comparison, err error) *
 
 // listLastEvents returns the last events with the verdict of the whole run. ended and err may be nil.
 func listLastEvents(ctx context.Context, c *comparison, ended *apply.Event, err error) []apply.Event {
-	now := c.loader.Clock.Now()
+	now := c.conn.loader.Clock.Now()
 	events := apply.EventsWithoutWrites(c.Plan, now)
 	if ended != nil {
 		events = []apply.Event{*ended}
