@@ -34,7 +34,7 @@ func isNamedSecret(keys []string, text string) bool {
 		return false
 	case hasPrivateKey(text):
 		return true
-	case harmlessKey.MatchString(key), checksumKey.MatchString(key):
+	case harmlessKey.MatchString(key), descriptiveKey.MatchString(key):
 		return false
 	}
 	path := strings.Join(keys, ".")
@@ -44,7 +44,8 @@ func isNamedSecret(keys []string, text string) bool {
 	return (IsSecretName(path) || unclearKey.MatchString(key)) && looksGenerated(text)
 }
 
-var checksumKey = regexp.MustCompile(`(?i)(checksum|digest|image)$`)
+// descriptiveKey matches the keys whose values describe a secret, or say where it is.
+var descriptiveKey = regexp.MustCompile(`(?i)(checksum|digest|image|namespace|host)$`)
 
 func endsWithSecretWord(key string) bool {
 	words := secretName.FindAllStringIndex(key, -1)

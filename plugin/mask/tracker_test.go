@@ -37,6 +37,7 @@ func TestNamedValuesAreHiddenAndSettingsStay(t *testing.T) {
 		"{tokenURL: 'https://dex:5556/token'}":        false,
 		"{secretName: login, existingSecret: login}":  false,
 		"{topologyKey: kubernetes.io/hostname}":       false,
+		"{secretNamespace: team-42fe-shop}":           false,
 		"{secretChecksum: 0f3a9c77d1e2}":              false,
 	} {
 		values := decodeValues(t, text)
