@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/client-go/util/workqueue"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
@@ -75,17 +75,15 @@ func (r *run) startOwnedCheck(ctx context.Context) (report func()) {
 func (r *run) checkOwned(ctx context.Context, owners []*node) []ownedCheck {
 	search := r.newOwnedSearch()
 	reader := pods.NewSurvey(r.exec.Client, 1)
-	checks := make([]ownedCheck, len(owners))
-	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), defaultConcurrency, len(owners), func(i int) {
-		n := owners[i]
+	return cluster.MapBounded(defaultConcurrency, owners, func(n *node) ownedCheck {
 		found := search.Find(ctx, reader, n.owner)
-		checks[i] = ownedCheck{node: n, hasDependents: found.HasDependents, err: found.Err}
+		check := ownedCheck{node: n, hasDependents: found.HasDependents, err: found.Err}
 		first := slices.IndexFunc(found.Troubles, func(t owned.Trouble) bool { return t.IsFailure && !t.Since.Before(n.writtenAt) })
 		if first >= 0 {
-			checks[i].failure = cause.Finder{Pods: reader, Logs: r.logs()}.DescribeOwned(ctx, n.owner, found.Troubles[first])
+			check.failure = cause.Finder{Pods: reader, Logs: r.logs()}.DescribeOwned(ctx, n.owner, found.Troubles[first])
 		}
+		return check
 	})
-	return checks
 }
 
 func (r *run) findReactionTimeLeft(checks []ownedCheck) (left time.Duration) {

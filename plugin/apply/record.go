@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -47,7 +46,7 @@ func (e *UnsavedError) Unwrap() error { return e.Err }
 // killed run leaves no unknown object. Entries leave a record only with the last save, so an object
 // that moves to another manifest is always in one of the two records.
 func (r *run) writeAhead(ctx context.Context) error {
-	defer startBeside(r.exec.BesideWriteAhead)()
+	defer cluster.Start(r.exec.BesideWriteAhead)()
 	keys := r.keysToWrite()
 	err := cluster.ForEach(r.plan.Manifests, func(_ int, m plan.Manifest) error {
 		session := r.exec.Sessions[m.Name]
@@ -73,15 +72,6 @@ func (r *run) writeAhead(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// startBeside starts a step, which may be nil. The result waits for its end.
-func startBeside(step func()) (wait func()) {
-	var running sync.WaitGroup
-	if step != nil {
-		running.Go(step)
-	}
-	return running.Wait
 }
 
 // findUnwritable returns the objects that the run won't write. If such an object moves to another manifest,
@@ -122,7 +112,7 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 	defer cancel()
 	hasRunFailed := slices.ContainsFunc(r.plan.Manifests, func(m plan.Manifest) bool { return !r.hasSucceeded(m.Name) })
 	if !hasRunFailed {
-		defer startBeside(r.exec.BesideSave)()
+		defer cluster.Start(r.exec.BesideSave)()
 	}
 	pending := r.prepareSaves(hasRunFailed)
 	errs := cluster.TryEach(pending, func(_ int, p pendingSave) error {

@@ -2,7 +2,11 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"sync"
+	"sync/atomic"
+
+	"k8s.io/utils/ptr"
 )
 
 // ReadAhead starts a request, and returns a function that waits for its answer.
@@ -10,6 +14,15 @@ func ReadAhead[T any](read func() (T, error)) func() (T, error) {
 	once := sync.OnceValues(read)
 	go once() //nolint:errcheck // the next call returns it
 	return once
+}
+
+// Start starts a step, which may be nil, and returns a function that waits for its end.
+func Start(step func()) (wait func()) {
+	var running sync.WaitGroup
+	if step != nil {
+		running.Go(step)
+	}
+	return running.Wait
 }
 
 // Together runs steps that don't need each other's answers side by side. The client's [Limiter] bounds their
@@ -20,12 +33,12 @@ func Together(steps ...func() error) error {
 
 // Map is [ForEach] for steps whose results include their errors. The results have the order of the items.
 func Map[T, R any](items []T, step func(item T) R) []R {
-	results := make([]R, len(items))
-	runSteps(len(items), func(i int) error {
-		results[i] = step(items[i])
-		return nil
-	})
-	return results
+	return MapBounded(len(items), items, step)
+}
+
+// MapBounded is [Map] with at most limit steps at a time. It suits steps with large answers or their own timeouts.
+func MapBounded[T, R any](limit int, items []T, step func(item T) R) []R {
+	return runSteps(limit, len(items), func(i int) R { return step(items[i]) })
 }
 
 // ForEach is [Together] with one step for each item.
@@ -35,15 +48,43 @@ func ForEach[T any](items []T, step func(index int, item T) error) error {
 
 // TryEach is like [ForEach], but returns the error of each item.
 func TryEach[T any](items []T, step func(index int, item T) error) []error {
-	return runSteps(len(items), func(i int) error { return step(i, items[i]) })
+	return TryEachBounded(len(items), items, step)
 }
 
-func runSteps(count int, step func(index int) error) []error {
-	errs := make([]error, count)
+// TryEachBounded is [TryEach] with at most limit steps at a time.
+func TryEachBounded[T any](limit int, items []T, step func(index int, item T) error) []error {
+	return runSteps(limit, len(items), func(i int) error { return step(i, items[i]) })
+}
+
+// RunUntilError runs at most limit steps at a time. No step starts after one has failed, or after ctx has ended.
+// It waits for the running steps, and returns the earliest error.
+func RunUntilError[T any](ctx context.Context, limit int, items []T, step func(index int, item T) error) error {
+	var first atomic.Pointer[error]
+	TryEachBounded(limit, items, func(i int, item T) error {
+		err := ctx.Err()
+		if err == nil && first.Load() == nil {
+			err = step(i, item)
+		}
+		if err != nil {
+			first.CompareAndSwap(nil, &err)
+		}
+		return err
+	})
+	return ptr.Deref(first.Load(), nil)
+}
+
+// runSteps reuses its goroutines, because each new one would have to grow its stack.
+func runSteps[R any](limit, count int, step func(index int) R) []R {
+	results := make([]R, count)
+	var next atomic.Int64
 	var running sync.WaitGroup
-	for i := range count {
-		running.Go(func() { errs[i] = step(i) })
+	for range min(max(limit, 1), count) {
+		running.Go(func() {
+			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
+				results[i] = step(i)
+			}
+		})
 	}
 	running.Wait()
-	return errs
+	return results
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
@@ -77,9 +78,8 @@ func (f *builtFiles) readClaimsAhead(ctx context.Context, claims planner.Claims)
 		rec := f.ws.records[r.Manifest]
 		return rec != nil && len(rec.Siblings) > 0 && f.conn.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
 	}
-	var read sync.WaitGroup
-	if slices.ContainsFunc(f.results, needsClaims) {
-		read.Go(func() { _, _ = claims(ctx, object.Ref{}) }) // the next call returns the error
+	if !slices.ContainsFunc(f.results, needsClaims) {
+		return func() {}
 	}
-	return read.Wait
+	return cluster.Start(func() { _, _ = claims(ctx, object.Ref{}) }) // the next call returns the error
 }

@@ -7,8 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/client-go/util/workqueue"
-
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -69,9 +68,9 @@ func (s *Source) ReadRevisions(ctx context.Context, at state.Address, number, ag
 // readAll returns the content or the error of each revision.
 func (s *Source) readAll(ctx context.Context, headers []storage.Header) ([]storage.Release, []error) {
 	releases := make([]storage.Release, len(headers))
-	failures := make([]error, len(headers))
-	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), maxConcurrentReads, len(headers), func(i int) {
-		releases[i], failures[i] = s.readRevision(ctx, headers[i])
+	failures := cluster.TryEachBounded(maxConcurrentReads, headers, func(i int, header storage.Header) (err error) {
+		releases[i], err = s.readRevision(ctx, header)
+		return err
 	})
 	return releases, failures
 }

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/client-go/util/workqueue"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
@@ -93,11 +91,13 @@ func (s *Source) findHeaders(at state.Address) []storage.Header {
 
 // ReadAhead reads releases concurrently. It returns the error of each.
 func (s *Source) ReadAhead(ctx context.Context, all []state.Address) []error {
-	failures := make([]error, len(all))
-	workqueue.ParallelizeUntil(ctx, maxConcurrentReads, len(all), func(i int) {
-		_, failures[i] = s.findRecord(ctx, all[i])
+	return cluster.MapBounded(maxConcurrentReads, all, func(at state.Address) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		_, err := s.findRecord(ctx, at)
+		return err
 	})
-	return failures
 }
 
 // Read returns a release as a record.

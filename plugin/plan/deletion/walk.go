@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -102,16 +101,10 @@ func (c *check) walkNamespace(ctx context.Context, o *plan.Object, namespace str
 		c.addContents(o, nil, err)
 	}
 	found := make([][]member, len(served))
-	failures := make([]error, len(served))
-	var lists errgroup.Group
-	lists.SetLimit(maxParallelLists)
-	for i, m := range served {
-		lists.Go(func() error {
-			found[i], failures[i] = c.list(ctx, m.GVK.GroupKind(), namespace)
-			return nil
-		})
-	}
-	_ = lists.Wait() // failures has the errors
+	failures := cluster.TryEachBounded(maxParallelLists, served, func(i int, m cluster.Mapping) (err error) {
+		found[i], err = c.list(ctx, m.GVK.GroupKind(), namespace)
+		return err
+	})
 	for i := range served {
 		c.addContents(o, found[i], failures[i])
 	}

@@ -131,8 +131,8 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.subjects), func(i int) error {
-		return hashSubject(d.subjects[i])
+	return d, cluster.RunUntilError(ctx, runtime.GOMAXPROCS(0), d.subjects, func(_ int, s *subject) error {
+		return hashSubject(s)
 	})
 }
 

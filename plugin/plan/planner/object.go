@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -24,8 +25,8 @@ var errChangedMeanwhile = errors.New("the object kept changing during the compar
 func planObjects(ctx context.Context, d *draft) error {
 	done := make(chan error, 1)
 	go func() {
-		done <- forEach(ctx, d.planner.Concurrency, len(d.subjects), func(i int) error {
-			return planObject(ctx, d.subjects[i], d.live[d.subjects[i].Ref])
+		done <- cluster.RunUntilError(ctx, d.planner.concurrency(), d.subjects, func(_ int, s *subject) error {
+			return planObject(ctx, s, d.live[s.Ref])
 		})
 	}()
 	select {

@@ -1,11 +1,10 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"sync/atomic"
 
-	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -17,28 +16,8 @@ import (
 // defaultConcurrency is used if Planner.Concurrency is 0.
 const defaultConcurrency = 16
 
-// forEach runs work for 0..n-1 with bounded concurrency. The first error ends it.
-func forEach(ctx context.Context, concurrency, n int, work func(i int) error) error {
-	g, ctx := errgroup.WithContext(ctx)
-	if concurrency <= 0 {
-		concurrency = defaultConcurrency
-	}
-	// A goroutine for each item would have to grow its stack each time.
-	var next atomic.Int64
-	for range min(concurrency, n) {
-		g.Go(func() error {
-			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-				if err := ctx.Err(); err != nil {
-					return err
-				}
-				if err := work(i); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	}
-	return g.Wait()
+func (p *Planner) concurrency() int {
+	return cmp.Or(max(p.Concurrency, 0), defaultConcurrency)
 }
 
 // kindRead describes the objects to read with one LIST.
@@ -84,14 +63,14 @@ func readLive(ctx context.Context, d *draft) error {
 	reads := groupByKind(d)
 	go readSchemasAhead(ctx, d.planner, listChangedKinds(reads))
 	lists := make([][]*unstructured.Unstructured, len(reads))
-	if err := forEach(ctx, d.planner.Concurrency, len(reads), func(i int) (err error) {
-		lists[i] = reads[i].findAll(d.planner.Live)
+	if err := cluster.RunUntilError(ctx, d.planner.concurrency(), reads, func(i int, kind *kindRead) (err error) {
+		lists[i] = kind.findAll(d.planner.Live)
 		if lists[i] != nil {
 			return nil
 		}
-		lists[i], err = reads[i].read(ctx)
+		lists[i], err = kind.read(ctx)
 		if err != nil {
-			lists[i], err = reads[i].handleError(ctx, err)
+			lists[i], err = kind.handleError(ctx, err)
 		}
 		return err
 	}); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
@@ -47,8 +48,8 @@ func listChangedKinds(reads []*kindRead) []schema.GroupVersionKind {
 
 // readSchemasAhead fills the cache of the client. After a failure, readSchema tries again and reports it.
 func readSchemasAhead(ctx context.Context, p *Planner, needed []schema.GroupVersionKind) {
-	_ = forEach(ctx, p.Concurrency, len(needed), func(i int) error {
-		_, err := p.Cluster.Schema(ctx, needed[i])
+	_ = cluster.RunUntilError(ctx, p.concurrency(), needed, func(_ int, kind schema.GroupVersionKind) error {
+		_, err := p.Cluster.Schema(ctx, kind)
 		return err
 	})
 }

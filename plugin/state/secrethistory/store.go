@@ -1,6 +1,7 @@
 package secrethistory
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -8,7 +9,6 @@ import (
 	"maps"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -83,12 +83,10 @@ func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set
 
 // forEach calls a function for several namespaces at a time. It returns the first error.
 func (s Store) forEach(namespaces sets.Set[string], do func(namespace string) error) error {
-	var group errgroup.Group
-	group.SetLimit(maxParallelNamespaces)
-	for _, namespace := range sets.List(namespaces) {
-		group.Go(func() error { return s.describe(namespace, do(namespace)) })
-	}
-	return group.Wait()
+	errs := cluster.MapBounded(maxParallelNamespaces, sets.List(namespaces), func(namespace string) error {
+		return s.describe(namespace, do(namespace))
+	})
+	return cmp.Or(errs...)
 }
 
 // edit lets a function add and remove values.

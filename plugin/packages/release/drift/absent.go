@@ -4,14 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -56,31 +56,21 @@ func Absent(ctx context.Context, c Cluster, instance string, objects []Object) (
 		gvk := o.Ref.GroupKind().WithVersion(o.Version)
 		kinds[gvk] = append(kinds[gvk], o.Ref)
 	}
-	var mu sync.Mutex
-	var faults []error
-	missing := map[object.Ref]bool{}
-	var g errgroup.Group
-	g.SetLimit(listsAtOnce)
-	for gvk, refs := range kinds {
-		g.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, listTimeout)
-			defer cancel()
-			absent, err := absentOf(ctx, c, gvk, refs, selector)
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				faults = append(faults, fmt.Errorf("list kind %s: %w", gvk.Kind, err))
-			}
-			for _, ref := range absent {
-				missing[ref] = true
-			}
-			return nil
-		})
-	}
-	_ = g.Wait() // the functions collect their errors themselves
+	absent := make([][]object.Ref, len(kinds))
+	served := slices.Collect(maps.Keys(kinds))
+	faults := cluster.TryEachBounded(listsAtOnce, served, func(i int, gvk schema.GroupVersionKind) (err error) {
+		ctx, cancel := context.WithTimeout(ctx, listTimeout)
+		defer cancel()
+		absent[i], err = absentOf(ctx, c, gvk, kinds[gvk], selector)
+		if err != nil {
+			return fmt.Errorf("list kind %s: %w", gvk.Kind, err)
+		}
+		return nil
+	})
+	missing := sets.New(slices.Concat(absent...)...)
 	var out []object.Ref
 	for _, o := range objects {
-		if missing[o.Ref] {
+		if missing.Has(o.Ref) {
 			out = append(out, o.Ref)
 			delete(missing, o.Ref)
 		}
