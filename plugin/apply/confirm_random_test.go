@@ -98,7 +98,7 @@ func (d *disturbedRelease) addWorkloads() {
 func (d *disturbedRelease) addOperator() {
 	report := d.addWidget()
 	success := d.between(time.Second, 2*d.busy)
-	failure := d.between(success, max(success+minReadyTime, d.busy)-time.Second)
+	failure := d.between(success, max(success+3*time.Second, d.busy)-time.Second)
 	report(0, "False")
 	report(success, "True")
 	switch {

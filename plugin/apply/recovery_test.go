@@ -83,11 +83,11 @@ func TestRepairWaitsForTheNextRestart(t *testing.T) {
 		want     Outcome
 		from, to time.Duration
 	}{
-		"the Pod recovers": {plan.OpUpdate, (*harness).recoverPod, OutcomeUnchanged, time.Minute + lifeMargin, time.Minute + lifeMargin},
+		"the Pod recovers": {plan.OpUpdate, (*harness).recoverPod, OutcomeUnchanged, 65 * time.Second, 65 * time.Second},
 		"it crashes again": {plan.OpUpdate, func(h *harness) {
 			h.changePod("status", "{containerStatuses: ["+strings.Replace(crashLoop, "3", "4", 1)+"]}")
-		}, OutcomeFailed, time.Minute, time.Minute + podsEvery + podsAfter},
-		"it never restarts":   {plan.OpUpdate, func(*harness) {}, OutcomeFailed, maxRestartDelay, maxRestartDelay + podsAfter},
+		}, OutcomeFailed, time.Minute, 73 * time.Second},
+		"it never restarts":   {plan.OpUpdate, func(*harness) {}, OutcomeFailed, 6 * time.Minute, 363 * time.Second},
 		"nothing is repaired": {plan.OpNone, func(*harness) {}, OutcomeFailed, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {

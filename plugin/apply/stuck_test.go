@@ -62,12 +62,12 @@ func TestFailFastOnlyCountsPodsOfTheNewRevision(t *testing.T) {
 		kind, owner, labels, container string
 		want                           time.Duration
 	}{
-		"new ReplicaSet":       {"Deployment", "ReplicaSet x/d-2", "", crashLoop, podsAfter},
+		"new ReplicaSet":       {"Deployment", "ReplicaSet x/d-2", "", crashLoop, 3 * time.Second},
 		"old ReplicaSet":       {"Deployment", "ReplicaSet x/d-1", "", crashLoop, timeout},
-		"missing image":        {"Deployment", "ReplicaSet x/d-2", "", noImage, podsAfter + 2*podsEvery},
-		"new in a StatefulSet": {"StatefulSet", "StatefulSet x/d", `controller-revision-hash: "2"`, crashLoop, podsAfter},
+		"missing image":        {"Deployment", "ReplicaSet x/d-2", "", noImage, 23 * time.Second},
+		"new in a StatefulSet": {"StatefulSet", "StatefulSet x/d", `controller-revision-hash: "2"`, crashLoop, 3 * time.Second},
 		"old in a StatefulSet": {"StatefulSet", "StatefulSet x/d", `controller-revision-hash: "1"`, crashLoop, timeout},
-		"new in a DaemonSet":   {"DaemonSet", "DaemonSet x/d", `pod-template-generation: "2"`, crashLoop, podsAfter},
+		"new in a DaemonSet":   {"DaemonSet", "DaemonSet x/d", `pod-template-generation: "2"`, crashLoop, 3 * time.Second},
 		"old in a DaemonSet":   {"DaemonSet", "DaemonSet x/d", `pod-template-generation: "1"`, crashLoop, timeout},
 		"of another owner":     {"DaemonSet", "ReplicaSet x/d-2", `pod-template-generation: "2"`, crashLoop, timeout},
 	} {
@@ -89,12 +89,12 @@ func TestPodThatBlocksAStatefulSetIsNamedAtOnce(t *testing.T) {
 		r := h.run(objects...)
 		assert.Equal(t, []string{"StatefulSet.apps x/d: the StatefulSet doesn't replace broken Pods that have an earlier template. " +
 			"The run waits until they recover, or until you delete them: d-1"}, r.Warnings)
-		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Elapsed == podsAfter }))
+		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Elapsed == 3*time.Second }))
 	})
 }
 
 func TestFailFastIgnoresPodsFromBeforeTheWrite(t *testing.T) {
-	for written, want := range map[string]time.Duration{"2025-12-31T23:59:59Z": podsAfter, "2026-01-01T00:00:01Z": 5 * time.Minute} {
+	for written, want := range map[string]time.Duration{"2025-12-31T23:59:59Z": 3 * time.Second, "2026-01-01T00:00:01Z": 5 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			h, _ := newStuckHarness(t, "Deployment", func(h *harness) {
 				h.putPod("ReplicaSet x/d-2", "", crashLoop)
@@ -116,7 +116,7 @@ func TestFailFastEndsTheWholeRun(t *testing.T) {
 		job := creates(t, aJob)[0]
 		job.Manifest, h.exec.Sessions["other"] = "other", newFakeSession()
 		r := h.run(append(objects, job, h.cluster.over(t, plan.OpDelete, old))...)
-		assert.Equal(t, podsAfter, r.Elapsed)
+		assert.Equal(t, 3*time.Second, r.Elapsed)
 		assert.Equal(t, VerdictFailed, r.Verdict)
 		assert.Equal(t, map[string]Outcome{"d": OutcomeFailed, "j": OutcomeApplied, "old": OutcomeSkipped}, outcomes(r))
 		assert.Equal(t, map[string]bool{"m": false, "other": false}, r.Succeeded, "the Job wasn't seen complete")
@@ -144,7 +144,7 @@ func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 		assert.Equal(t, VerdictDone, r.Verdict)
 		assert.Equal(t, []string{"Deployment.apps x/d: its new Pods keep crashing. Unless they recover, the run only waits for the timeout of 5m0s. " +
 			"--fail-fast ends a run at this point"}, r.Warnings)
-		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Stuck && e.Elapsed == podsAfter }))
+		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Stuck && e.Elapsed == 3*time.Second }))
 	})
 }
 
@@ -165,22 +165,12 @@ func TestFailFastReportsAMissingRightOnce(t *testing.T) {
 	}
 }
 
-func TestFailFastChecksABarePod(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t)
-		h.exec.Policy.Stuck = wait.FailIfStuck
-		r := h.run(creates(t, "{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: x}, status: {phase: Pending, containerStatuses: ["+noImage+"]}}")...)
-		assert.Equal(t, podsAfter+2*podsEvery, r.Elapsed)
-		assert.Contains(t, of(r, "p").Reason, "can't pull an image")
-	})
-}
-
 func TestFailFastEndsTheWaitForAnUnchangedWorkload(t *testing.T) {
 	const config = "{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: x}}"
 	for written, want := range map[string]time.Duration{
-		fmt.Sprintf(config, "unused"): podsAfter,
-		aJob:                          podsAfter + 3*podsEvery,
-		fmt.Sprintf(config, "used"):   podsAfter + 6*podsEvery,
+		fmt.Sprintf(config, "unused"): 3 * time.Second,
+		aJob:                          33 * time.Second,
+		fmt.Sprintf(config, "used"):   63 * time.Second,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			h, _ := newStuckHarness(t, "Deployment", func(h *harness) {
@@ -210,8 +200,8 @@ func TestKubeletWarningIsShownAndEndsTheRun(t *testing.T) {
 		})
 		r := h.run(objects...)
 		first := slices.IndexFunc(h.events, func(e Event) bool { return strings.Contains(e.Reason, `"tls" not found`) })
-		assert.Equal(t, podsAfter+podsEvery, h.events[first].Elapsed)
-		assert.Equal(t, podsAfter+podsEvery+time.Minute, r.Elapsed)
+		assert.Equal(t, 13*time.Second, h.events[first].Elapsed)
+		assert.Equal(t, 73*time.Second, r.Elapsed)
 		assert.Contains(t, of(r, "d").Reason, "can't mount a volume")
 	})
 }

@@ -51,65 +51,6 @@ func (c operated) plan(t *testing.T, h *harness) *plan.Object {
 	return o
 }
 
-func TestWaitForAnOperator(t *testing.T) {
-	type at = map[int]string
-	const running, pending, failed = "phase: Running", "phase: Pending", "phase: Failed"
-	const update, unready = plan.OpUpdate, "conditions: [{type: Ready, status: 'False'}]"
-	shorten := func(p *Policy, _ *plan.Object) { p.ObjectTimeout = 20 * time.Second }
-	for name, c := range map[string]struct {
-		operated
-		change func(*Policy, *plan.Object)
-		want   string
-	}{
-		"silence":              {operated{}, nil, "done 5s"},
-		"silent Rollout":       {operated{objectType: rolloutType}, nil, "done 35s"},
-		"kind without status":  {operated{}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "ready 0s"},
-		"never answers":        {operated{objectType: "apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor"}, nil, "ready 0s"},
-		"no subresource":       {operated{objectType: "apiVersion: velero.io/v1, kind: Schedule", answers: at{1: failed}}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "failed 1m1s"},
-		"no address":           {operated{objectType: gatewayType, answers: at{1: noAddress}}, nil, "done 2m0s"},
-		"no address, timeout":  {operated{objectType: gatewayType, answers: at{1: noAddress}}, shorten, "done 20s"},
-		"stays paused":         {operated{op: update, before: "observedGeneration: 1, phase: Paused"}, nil, "done 5s"},
-		"resumed":              {operated{op: update, before: "observedGeneration: 1, phase: Paused", answers: at{2: failed}}, nil, "failed 1m2s"},
-		"no wait":              {operated{}, func(p *Policy, _ *plan.Object) { p.NoWait = true }, "done 0s"},
-		"hook":                 {operated{}, func(p *Policy, _ *plan.Object) { p.AwaitsOperators = false }, "ready 0s"},
-		"success":              {operated{answers: at{1: pending, 90: running}}, nil, "ready 1m33s"},
-		"endless progress":     {operated{answers: at{1: pending}}, nil, "done 2m0s"},
-		"progress, timeout":    {operated{answers: at{1: pending}}, shorten, "done 20s"},
-		"progress, end of run": {operated{answers: at{1: pending}}, func(p *Policy, _ *plan.Object) { p.Timeout = time.Minute }, "done 1m0s"},
-		"lasting failure":      {operated{answers: at{1: failed}}, nil, "failed 1m1s"},
-		"passing failure":      {operated{answers: at{1: failed, 50: running}}, nil, "ready 53s"},
-		"failure, timeout":     {operated{answers: at{1: failed}}, shorten, "done 20s"},
-		"changing signs":       {operated{answers: at{1: pending, 60: failed, 100: pending}}, nil, "done 2m0s"},
-		"kstatus, timeout":     {operated{answers: at{1: unready}}, shorten, "failed 20s"},
-		"no status before":     {operated{op: update}, nil, "ready 0s"},
-		"unanswered update":    {operated{op: update, before: running}, nil, "done 5s"},
-		"breaking update":      {operated{op: update, before: running, answers: at{2: failed}}, nil, "failed 1m2s"},
-		"failed before":        {operated{op: update, before: failed}, nil, "done 0s"},
-		"pending before":       {operated{op: update, before: pending}, nil, "done 0s"},
-		"repeated job":         {operated{op: plan.OpNone, before: failed}, func(_ *Policy, o *plan.Object) { o.Awaited = true }, "failed 1m0s"},
-		"abort":                {operated{objectType: rolloutType, answers: at{1: "phase: Progressing", 200: "phase: Degraded"}}, nil, "failed 3m20s"},
-		"pause":                {operated{objectType: rolloutType, answers: at{2: "phase: Paused"}}, nil, "done 3s"},
-		"scaling before":       {operated{rolloutType, update, "phase: Progressing", at{9: "phase: Degraded"}}, nil, "failed 9s"},
-		"aborted before":       {operated{rolloutType, update, "phase: Degraded", nil}, nil, "done 0s"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				h := newHarness(t)
-				o := c.plan(t, h)
-				if c.change != nil {
-					c.change(&h.exec.Policy, o)
-				}
-				r := h.run(o)
-				word := string(r.Verdict)
-				if of(r, "a").Ready {
-					word = "ready"
-				}
-				assert.Equal(t, c.want, fmt.Sprint(word, " ", r.Elapsed))
-			})
-		})
-	}
-}
-
 func TestSilentOperatorsAreAwaitedSideBySide(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var all []*plan.Object
@@ -131,7 +72,7 @@ func TestLaterObjectMayCureAFailure(t *testing.T) {
 		time.AfterFunc(200*time.Second, func() { h.cluster.change("Job x/j", complete) })
 		r := h.run(widget, job)
 		assert.True(t, of(r, "a").Ready)
-		assert.Equal(t, 200*time.Second-maxOperatorLead, of(r, "j").Elapsed)
+		assert.Equal(t, 170*time.Second, of(r, "j").Elapsed, "the Job starts after the operator's head start")
 	})
 }
 

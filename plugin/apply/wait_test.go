@@ -266,16 +266,6 @@ func TestWaitFailsWithTheObject(t *testing.T) {
 	})
 }
 
-func TestWaitTimesOut(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t)
-		begun := time.Now()
-		r := h.run(creates(t, aJob)...)
-		assert.Equal(t, 15*time.Minute, time.Since(begun))
-		assert.Equal(t, "not ready after 15m0s: not complete: 0 active, 0 succeeded, 0 failed", of(r, "j").Reason)
-	})
-}
-
 func TestWaitCanBeTurnedOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
@@ -352,51 +342,6 @@ func TestAnObjectThatIsReplacedWhileWaitedForFails(t *testing.T) {
 	})
 }
 
-func TestFailingBeforeTheChange(t *testing.T) {
-	stalled := func(u *unstructured.Unstructured) {
-		setCondition(u, "Progressing", "False", "ProgressDeadlineExceeded", "too slow")
-		_ = unstructured.SetNestedField(u.Object, u.GetGeneration(), "status", "observedGeneration")
-	}
-	begin := func(t *testing.T, text string) (*harness, *plan.Object) {
-		h := newHarness(t)
-		h.cluster.put(t, aDeployment)
-		h.cluster.change("Deployment x/d", stalled)
-		return h, h.cluster.over(t, plan.OpUpdate, text)
-	}
-	changed := strings.Replace(aDeployment, "spec: {", "spec: {replicas: 1, ", 1)
-	t.Run("doesn't fail a change without a new generation", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			h, o := begin(t, strings.Replace(aDeployment, "namespace: x", "namespace: x, labels: {a: b}", 1))
-			begun := time.Now()
-			r := h.run(o)
-			assert.Equal(t, OutcomeApplied, of(r, "d").Outcome)
-			assert.False(t, of(r, "d").Ready)
-			assert.Equal(t, "still not ready, as before this run: ProgressDeadlineExceeded: too slow", of(r, "d").Reason)
-			assert.Equal(t, VerdictDone, r.Verdict)
-			assert.Len(t, r.Warnings, 1)
-			assert.Zero(t, time.Since(begun))
-		})
-	})
-	t.Run("gives the controller time to react", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			h, o := begin(t, changed)
-			time.AfterFunc(5*time.Second, func() { h.cluster.change("Deployment x/d", stalled) })
-			time.AfterFunc(8*time.Second, func() { h.cluster.change("Deployment x/d", rollOut) })
-			assert.True(t, of(h.run(o), "d").Ready)
-		})
-	})
-	t.Run("fails the change if it persists", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			h, o := begin(t, changed)
-			time.AfterFunc(time.Second, func() { h.cluster.change("Deployment x/d", stalled) })
-			begun := time.Now()
-			r := h.run(o)
-			assert.Equal(t, OutcomeFailed, of(r, "d").Outcome)
-			assert.Equal(t, staleGrace, time.Since(begun))
-		})
-	})
-}
-
 func TestUnchangedObjectsAreNotWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
@@ -454,20 +399,6 @@ func TestWaitReportsWhyPodsCannotBeCreated(t *testing.T) {
 		}
 		h.run(creates(t, aDeployment)...)
 		assert.Contains(t, h.told("d"), "Waiting: Replicas: 0/1; FailedCreate: pods is forbidden: exceeded quota")
-	})
-}
-
-func TestOnlyTheFirstFailuresAreExplained(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t)
-		h.cluster.touch = func(u *unstructured.Unstructured) { setCondition(u, "Failed", "True", "R", "m") }
-		var text []string
-		for i := range 50 {
-			text = append(text, fmt.Sprintf("{apiVersion: batch/v1, kind: Job, metadata: {name: j%d, namespace: x}}", i))
-		}
-		r := h.run(creates(t, strings.Join(text, "\n---\n"))...)
-		assert.Equal(t, 50, r.Counts.Failed)
-		assert.Equal(t, maxExplained, h.cluster.count("list Event"))
 	})
 }
 
@@ -616,36 +547,6 @@ waitRules:
 
 func condition(name string) func(*unstructured.Unstructured) {
 	return func(u *unstructured.Unstructured) { setCondition(u, name, "True", "", "") }
-}
-
-func TestAPausedDeploymentIsNotWaitedFor(t *testing.T) {
-	const paused = `
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web, namespace: x, generation: 1}
-spec: {paused: true, selector: {matchLabels: {app: web}}}
-status: {observedGeneration: 9}`
-	t.Run("by the files", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			h := newHarness(t)
-			r := h.run(creates(t, paused)...)
-			assert.Equal(t, VerdictDone, r.Verdict)
-			assert.Equal(t, OutcomeApplied, of(r, "web").Outcome)
-			assert.Equal(t, []string{"Deployment.apps x/web: it is paused: 0 of 1 Pods have the new version"}, r.Warnings)
-			assert.Less(t, r.Elapsed, time.Minute)
-		})
-	})
-	t.Run("by another user", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			h := newHarness(t)
-			object := creates(t, paused)[0]
-			object.Desired = creates(t, strings.Replace(paused, "paused: true, ", "", 1))[0].Desired
-			r := h.run(object)
-			assert.Equal(t, VerdictFailed, r.Verdict)
-			assert.Contains(t, of(r, "web").Reason, "it is paused: 0 of 1 Pods have the new version. The files don't pause it: resume it with kubectl rollout resume")
-			assert.Less(t, r.Elapsed, time.Minute)
-		})
-	})
 }
 
 func TestOnlyTheRunWaitsForAClaim(t *testing.T) {

@@ -23,14 +23,14 @@ type harness struct {
 	// live and pods are the answers to reads, as YAML.
 	live, pods string
 	// log has the time and the type of each report that ends a wait, or warns.
-	log []string
+	log, reasons []string
+	// explanations counts the requests for the cause of a failure.
+	explanations int
 }
 
 func newHarness(t *testing.T, policy Policy, objects ...*plan.Object) *harness {
 	t.Helper()
 	h := &harness{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
-	policy.Timeout = 5 * time.Minute
-	policy.AwaitsOperators = true
 	h.waiter = New(Config{
 		Plan:          &plan.Plan{Objects: objects},
 		Policy:        policy,
@@ -53,6 +53,7 @@ func (h *harness) send(in Input) {
 	for _, r := range result.Reports {
 		if !slices.Contains([]ReportType{Began, Waiting, Advanced, Slow, Failing}, r.Type) {
 			h.log = append(h.log, fmt.Sprint(h.now.Sub(h.waiter.Started), " ", r.Type))
+			h.reasons = append(h.reasons, r.Reason)
 		}
 	}
 	for _, request := range result.Requests {
@@ -65,6 +66,7 @@ func (h *harness) answer(request Request) {
 	case Alarm:
 		h.alarms = append(h.alarms, r)
 	case Explain:
+		h.explanations++
 		h.send(Explained{ID: r.ID})
 	case ListPods:
 		h.send(h.listPods(r.Queries[0]))

@@ -1,16 +1,11 @@
 package wait
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
-	"k8s.io/apimachinery/pkg/util/sets"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -51,28 +46,12 @@ const (
 	running = "{running: {}}"
 )
 
-// event changes the cluster, or sends a command, at a time since the start.
-type event struct {
-	at         time.Duration
-	live, pods string
-	input      Input
-}
-
 func TestWaitEndsAtTheRightTime(t *testing.T) {
 	const second = time.Second
 	unready := deployment(1, 0)
 	ready := deployment(1, 1)
 	reload := Reload{Subject{Reload: &plan.Reload{Workload: &plan.Object{Live: parse(t, ready).Object}, HasReloader: true}}}
-	for name, c := range map[string]struct {
-		isUnchanged bool
-		// answer is the object at the Begin.
-		answer   string
-		policy   Policy
-		needed   Progress
-		activity Activity
-		events   []event
-		wanted   string
-	}{
+	checkScenes(t, map[string]scene{
 		"ready at once":         {answer: ready, wanted: "0s ready"},
 		"ready later":           {answer: unready, events: []event{{at: 7 * second, live: ready}}, wanted: "7s ready"},
 		"never ready":           {answer: unready, wanted: "5m0s failed"},
@@ -141,31 +120,5 @@ func TestWaitEndsAtTheRightTime(t *testing.T) {
 			answer: database(""), policy: Policy{Stuck: WarnIfStuck}, events: []event{{at: time.Minute, live: database(""), input: Confirm{}}},
 			wanted: "5s unconfirmed, 1m0s doubted, 1m30s reopened, 1m30s note, 1m30s unconfirmed, 1m30s confirmed",
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			live := parse(t, c.answer)
-			planned := &plan.Object{Op: plan.OpCreate, Ref: object.RefOf(live.Object), Desired: object.Object{Body: live.Object}}
-			planned.Mapping.Subresources = sets.New("status")
-			if c.isUnchanged {
-				planned.Op = plan.OpNone
-				planned.Live = live.Object
-			}
-			h := newHarness(t, c.policy, planned)
-			h.activity = c.activity
-			h.send(Begin{Subject{Planned: planned, Live: live, UID: "web", IsWritten: planned.Op.Writes(), NeededUntil: c.needed}})
-			for _, e := range c.events {
-				h.runUntil(e.at)
-				h.pods = cmp.Or(e.pods, h.pods)
-				if e.live != "" {
-					h.live = e.live
-					h.send(Seen{Live: parse(t, e.live)})
-				}
-				if e.input != nil {
-					h.send(e.input)
-				}
-			}
-			h.runUntil(time.Hour)
-			assert.Equal(t, c.wanted, strings.Join(h.log, ", "))
-		})
-	}
+	})
 }
