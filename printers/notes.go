@@ -52,7 +52,7 @@ func listNotes(r *report.Plan, o Options, name func(plan.Leftover) string) []str
 		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
-		if only.Reason == plan.RepairForMoves { // a remark names each object
+		if only.HasOnlyMoves { // a remark names each object
 			continue
 		}
 		lines = append(lines, describeRecordOnly(only))

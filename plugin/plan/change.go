@@ -122,8 +122,8 @@ func (p *Plan) changedObjects() []*Object {
 func (p *Plan) repairs() map[string]string {
 	out := map[string]string{}
 	for _, m := range p.Manifests {
-		if m.Repair != "" {
-			out[m.Name] = m.Repair
+		if m.Repair.IsNeeded() {
+			out[m.Name] = m.Repair.Reason
 		}
 	}
 	return out

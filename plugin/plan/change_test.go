@@ -41,7 +41,7 @@ func TestPlansAreTheSameIfTheyMakeTheSameChanges(t *testing.T) {
 		"a takeover":           {func(p *Plan) { p.Objects[1].Patch = &Patch{TakesOver: true} }, false},
 		"a recreated object":   {func(p *Plan) { p.Objects[1].UID = "v" }, false},
 		"an additional object": {func(p *Plan) { p.Objects[0].SetOp(OpDelete, "") }, false},
-		"a record to repair":   {func(p *Plan) { p.Manifests = []Manifest{{Name: "m", Repair: "lost"}} }, false},
+		"a record to repair":   {func(p *Plan) { p.Manifests = []Manifest{{Name: "m", Repair: Repair{Reason: "lost"}}} }, false},
 		"a missing object":     {func(p *Plan) { p.Objects = p.Objects[:1] }, false},
 	}
 	for name, tc := range tests {

@@ -49,6 +49,9 @@ type Finding struct {
 	IsDifference bool `json:"-"`
 	// HasHookDiff is set if the finding only announces a hook that is among Plan.Hooks.
 	HasHookDiff bool `json:"-"`
+	// IsMove marks the note that an object comes from another manifest. If that manifest is part of the run, a
+	// warning with both names replaces it.
+	IsMove bool `json:"-"`
 	// IsPlainRestart is set for an ordinary rollout. RestartedPods is 0 if their number is unknown.
 	IsPlainRestart bool `json:"-"`
 	RestartedPods  int  `json:"-"`

@@ -10,7 +10,7 @@ import (
 func (p *Plan) FindChangedManifests() sets.Set[string] {
 	changed := p.FindWrittenManifests()
 	for _, m := range p.Manifests {
-		if m.Repair != "" {
+		if m.Repair.IsNeeded() {
 			changed.Insert(m.Name)
 		}
 	}

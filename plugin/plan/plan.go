@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // APIVersion is the version of the JSON documents that describe plans and runs.
@@ -66,11 +65,7 @@ type Plan struct {
 type Manifest struct {
 	Name   string
 	Record *state.Record
-	// Repair is the reason to write the record although no object changes. It is empty if the
-	// record needs no write.
-	Repair string
-	// Unrecorded counts the unchanged objects of a manifest that has no record yet.
-	Unrecorded int
+	Repair Repair
 	// Gone lists the entries that the next write removes from the record. Their objects are missing
 	// or no longer tracked.
 	Gone []state.Key
@@ -94,14 +89,18 @@ func (m *Manifest) NoteKept(ref object.Ref, reason string) {
 	m.Kept[ref] = reason
 }
 
-// RepairForMoves is the Repair of a record that only loses objects to other manifests.
-const RepairForMoves = "objects move to other manifests"
-
-// RepairForNewRecord returns the Repair of a new record that gets unchanged objects. JSON and saved
-// plans have this text, so it must not change.
-func RepairForNewRecord(objects int) string {
-	return "apply will add " + wording.Count(objects, "object") + " to the record, which counts as a difference"
+// Repair says why a record must be written although no object changes.
+type Repair struct {
+	// Reason is empty if the record needs no write. Saved plans have its texts, so they must not change.
+	Reason string
+	// Unrecorded counts the unchanged objects that a new record gets. It is 0 for any other reason.
+	Unrecorded int
+	// HasOnlyMoves is set if the record only loses objects to other manifests.
+	HasOnlyMoves bool
 }
+
+// IsNeeded reports whether the record must be written.
+func (r Repair) IsNeeded() bool { return r.Reason != "" }
 
 // Shared is an object that one record drops while another record still lists it.
 // If both drop it at the same time, the run that ends last deletes it.
@@ -159,7 +158,7 @@ func (p *Plan) Empty() bool {
 		}
 	}
 	for _, m := range p.Manifests {
-		if m.Repair != "" {
+		if m.Repair.IsNeeded() {
 			return false
 		}
 	}

@@ -28,7 +28,7 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	replaced := preflight.ListReplaced(p)
 	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {
-		if m.Record != nil && (m.Repair != "" || p.HasChanges(m.Name)) { // otherwise the files now have the same values
+		if m.Record != nil && (m.Repair.IsNeeded() || p.HasChanges(m.Name)) { // otherwise the files now have the same values
 			p.Findings.Add(f.compareOverrides(m).WarnAboutDropped()...)
 		}
 	}

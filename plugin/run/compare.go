@@ -92,7 +92,7 @@ func (c *comparison) completePlan() {
 func announceKilledRenames(p *plan.Plan) {
 	for i, m := range p.Manifests {
 		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
-			p.Manifests[i].Repair = "renamed from " + m.Record.OldCopy.Manifest
+			p.Manifests[i].Repair = plan.Repair{Reason: "renamed from " + m.Record.OldCopy.Manifest}
 		}
 	}
 }

@@ -25,9 +25,10 @@ func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
 		}
 		former, _, continues := rec.FormerEnvironment()
 		if continues {
-			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s",
+			reason := fmt.Sprintf("environment %s continues the record %s",
 				rec.Qualifier, records.DescribeStray(former))
-			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, current.Manifests[i].Repair).In(m.Name))
+			current.Manifests[i].Repair = plan.Repair{Reason: reason}
+			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, reason).In(m.Name))
 		}
 		if continues || prunes || !rec.Exists {
 			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))

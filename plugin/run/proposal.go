@@ -143,7 +143,7 @@ func hasWork(p *plan.Plan) bool {
 // hasWrites reports whether a plan writes an object or a record.
 func hasWrites(p *plan.Plan) bool {
 	return slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op.Writes() }) ||
-		slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return m.Repair != "" })
+		slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return m.Repair.IsNeeded() })
 }
 
 // resumesWaiting reports whether an earlier run ended while it waited for an object that still

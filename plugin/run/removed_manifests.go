@@ -94,7 +94,7 @@ func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan
 		case !m.isRenamed():
 			current.Findings.Add(f.newRemovedFinding(ctx, m, prunes))
 		case i >= 0:
-			current.Manifests[i].Repair = "renamed from " + m.record.Manifest
+			current.Manifests[i].Repair = plan.Repair{Reason: "renamed from " + m.record.Manifest}
 		}
 	}
 }

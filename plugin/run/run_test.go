@@ -53,7 +53,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 	}{
 		"changes":                       {plan: plan.Plan{Objects: []*plan.Object{update}}, question: "Apply these changes"},
 		"changes and a refused object":  {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, question: "Apply these changes"},
-		"a record to write":             {plan: plan.Plan{Manifests: []plan.Manifest{{Repair: "why"}}}, question: "Apply these changes"},
+		"a record to write":             {plan: plan.Plan{Manifests: []plan.Manifest{{Repair: plan.Repair{Reason: "why"}}}}, question: "Apply these changes"},
 		"a deletion":                    {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpDelete, nil)}}, destroys: true, question: "Destroy these objects"},
 		"nothing to do":                 {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpNone, nil)}}, verdict: apply.VerdictDone},
 		"only a refused object":         {plan: plan.Plan{Objects: []*plan.Object{refused}}, fails: "nothing was written", verdict: apply.VerdictRefused},

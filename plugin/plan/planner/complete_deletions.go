@@ -98,7 +98,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 func (d *draft) dropMovesNote(ref object.Ref) {
 	for _, s := range d.subjects {
 		if s.Ref == ref {
-			s.Findings = slice.Reject(s.Findings, func(f plan.Finding) bool { return f.Message == movesNote })
+			s.Findings = slice.Reject(s.Findings, func(f plan.Finding) bool { return f.IsMove })
 		}
 	}
 }

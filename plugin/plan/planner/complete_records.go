@@ -66,9 +66,9 @@ func planRepairs(d *draft) {
 	}
 }
 
-// findRepair returns the reason to write the record of a manifest, or "". It marks the unchanged
+// findRepair returns the reason to write the record of a manifest, if there is one. It marks the unchanged
 // objects whose entries are out of date.
-func findRepair(in Input, subjects []*subject, m *plan.Manifest) string {
+func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair) {
 	gone := m.Gone
 	stale := 0
 	unmasked := 0
@@ -86,29 +86,29 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) string {
 	}
 	switch {
 	case in.Record.BodiesLost:
-		return "the record's copy of the last apply is lost"
+		r.Reason = "the record's copy of the last apply is lost"
 	case slices.ContainsFunc(subjects, hasLostHashKey):
-		return "the key for the record's Secret hashes is lost"
+		r.Reason = "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
-		m.Unrecorded = stale
-		return plan.RepairForNewRecord(stale)
+		r.Unrecorded = stale
+		r.Reason = "apply will add " + wording.Count(stale, "object") + " to the record, which counts as a difference"
 	case stale > 0:
-		return fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
+		r.Reason = fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
 	case unmasked > 0:
-		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide",
+		r.Reason = fmt.Sprintf("the record has unmasked values of %s that mask rules now hide",
 			wording.Count(unmasked, "object"))
 	case len(gone) > 0 && len(gone) == m.Moved:
-		return plan.RepairForMoves
+		r.Reason = "objects move to other manifests"
+		r.HasOnlyMoves = true
 	case len(gone) == 1:
-		return fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
+		r.Reason = fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
 	case len(gone) > 1:
-		return fmt.Sprintf("apply drops %s and %d more from the record, because they are missing or no longer tracked",
+		r.Reason = fmt.Sprintf("apply drops %s and %d more from the record, because they are missing or no longer tracked",
 			gone[0].Ref(), len(gone)-1)
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
-		return "the record is not yet assigned to project " + in.Project
-	default:
-		return ""
+		r.Reason = "the record is not yet assigned to project " + in.Project
 	}
+	return r
 }
 
 // hasLostHashKey reports whether the recorded hash of a Secret can't be verified because its key is

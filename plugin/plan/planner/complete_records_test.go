@@ -34,7 +34,7 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 			w := &subject{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
 			w.entry = state.Entry{Key: w.Key, ContentHash: hash}
 			require.NoError(t, hashSubject(w))
-			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*subject{w}, &plan.Manifest{}))
+			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*subject{w}, &plan.Manifest{}).Reason)
 		})
 	}
 }

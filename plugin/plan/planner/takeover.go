@@ -17,9 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// movesNote is replaced by a warning with both names if the former manifest is part of the run.
-const movesNote = "it moves from another manifest of the file"
-
 // planTakeover finds out whether the run takes over the object from another tool or record.
 func planTakeover(ctx context.Context, s *subject) (err error) {
 	c := s.comparison
@@ -31,7 +28,9 @@ func planTakeover(ctx context.Context, s *subject) (err error) {
 		switch {
 		case s.claim.Manifest != "" || !s.tracked:
 		case s.hasLabelOfSibling():
-			s.AddFinding(plan.Note(plan.TypeOwnership, "%s", movesNote))
+			note := plan.Note(plan.TypeOwnership, "it moves from another manifest of the file")
+			note.IsMove = true
+			s.AddFinding(note)
 		default:
 			s.Untracked = true
 			s.FormerManagers = findAdoptedManagers(c.ownership)

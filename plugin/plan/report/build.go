@@ -84,7 +84,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 		r.Hooks = append(r.Hooks, b.object(o))
 	}
 	for _, m := range p.Manifests {
-		if m.Repair != "" {
+		if m.Repair.IsNeeded() {
 			r.RecordOnly = append(r.RecordOnly, newRecordOnly(m))
 		}
 	}
@@ -141,6 +141,7 @@ func (b builder) object(o *plan.Object) Object {
 	setLabels(&out, o, masker)
 	if o.Op.IsRefusal() {
 		out.Reason = o.DescribeRefusal()
+		out.HasOnlyConflicts = o.Reason == "" && o.Err == nil
 	}
 	if o.Err != nil {
 		out.Reason = o.Err.Error()

@@ -80,6 +80,8 @@ type Object struct {
 	Missing bool `json:"missing,omitempty"`
 	// Untracked is set for a live object that no record lists yet.
 	Untracked bool `json:"untracked,omitempty"`
+	// HasOnlyConflicts is set if Reason only lists the conflicts among Differences.
+	HasOnlyConflicts bool `json:"-"`
 	// Unverified explains why no dry-run confirmed the verdict.
 	Unverified string `json:"unverified,omitempty"`
 	// Reason explains why an object is refused, blocked or failed.
@@ -118,7 +120,7 @@ type Wait struct {
 
 // ReasonBesidesConflicts is Reason for the views that show each conflict themselves.
 func (o Object) ReasonBesidesConflicts() string {
-	if o.Reason == plan.DescribeConflicts(o.Differences) {
+	if o.HasOnlyConflicts {
 		return ""
 	}
 	return o.Reason
@@ -128,16 +130,14 @@ func (o Object) ReasonBesidesConflicts() string {
 type RecordOnly struct {
 	Manifest string `json:"manifest"`
 	Reason   string `json:"reason"`
-	// Unrecorded counts the unchanged objects that a new record gets. It is 0 for any other reason.
-	Unrecorded int `json:"-"`
+	// Unrecorded and HasOnlyMoves are those of plan.Repair.
+	Unrecorded   int  `json:"-"`
+	HasOnlyMoves bool `json:"-"`
 }
 
 func newRecordOnly(m plan.Manifest) RecordOnly {
-	only := RecordOnly{Manifest: m.Name, Reason: m.Repair}
-	if m.Repair == plan.RepairForNewRecord(m.Unrecorded) { // a rename or a takeover replaces this reason
-		only.Unrecorded = m.Unrecorded
-	}
-	return only
+	r := m.Repair
+	return RecordOnly{Manifest: m.Name, Reason: r.Reason, Unrecorded: r.Unrecorded, HasOnlyMoves: r.HasOnlyMoves}
 }
 
 // WithHooks returns the objects and then the hooks, for the views that show contents.

@@ -22,7 +22,7 @@ func (r *Plan) Restore() {
 	for i, f := range r.Added {
 		r.Added[i].At = parsePath(&fields.Finder{}, f.Path, nil, nil)
 	}
-	for _, o := range r.Objects {
+	for position, o := range r.Objects {
 		var finder fields.Finder
 		for _, list := range [][]plan.Difference{o.Differences, o.Hidden} {
 			for i := range list {
@@ -30,6 +30,8 @@ func (r *Plan) Restore() {
 				list[i].RestartsPods = plan.RestartsPods(o.After, list[i])
 			}
 		}
+		// The JSON of a controller only has the text.
+		r.Objects[position].HasOnlyConflicts = o.Op.IsRefusal() && o.Reason == plan.DescribeConflicts(o.Differences)
 	}
 }
 

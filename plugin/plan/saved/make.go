@@ -99,7 +99,7 @@ func NewCluster(p *plan.Plan, uid string) Cluster {
 }
 
 func newManifest(m plan.Manifest) Manifest {
-	out := Manifest{Name: m.Name, Repair: m.Repair}
+	out := Manifest{Name: m.Name, Repair: m.Repair.Reason}
 	for _, key := range m.Gone {
 		out.Gone = append(out.Gone, key.String())
 	}

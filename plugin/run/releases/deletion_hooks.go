@@ -80,8 +80,8 @@ func (s Set) UpdateDeletionHooks(current *plan.Plan) {
 		if hooks == nil || m.Record == nil || !m.Record.Exists {
 			continue
 		}
-		if m.Repair == "" && !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
-			m.Repair = "the record doesn't list the deletion hooks of its charts yet"
+		if !m.Repair.IsNeeded() && !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
+			m.Repair = plan.Repair{Reason: "the record doesn't list the deletion hooks of its charts yet"}
 		}
 		deletes := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op == plan.OpDelete }
 		if !slices.ContainsFunc(current.Objects, deletes) {

@@ -155,7 +155,7 @@ func setRepair(current *plan.Plan, manifest, reason string) {
 	for i := range current.Manifests {
 		m := &current.Manifests[i]
 		if m.Name == manifest && !writes {
-			m.Repair = cmp.Or(m.Repair, reason)
+			m.Repair = cmp.Or(m.Repair, plan.Repair{Reason: reason})
 		}
 	}
 }

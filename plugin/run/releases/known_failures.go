@@ -94,7 +94,7 @@ func (s Set) ApplyHolds(current *plan.Plan) {
 	}
 	for i, m := range current.Manifests {
 		if isHeld[m.Name] {
-			current.Manifests[i].Repair = ""
+			current.Manifests[i].Repair = plan.Repair{}
 		}
 	}
 }

@@ -278,7 +278,7 @@ func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover, prune bool) {
 		for i := range current.Manifests {
 			m := &current.Manifests[i]
 			if m.Name == t.Manifest && !writes {
-				m.Repair = fmt.Sprintf("Helm still lists release %s", t.Name)
+				m.Repair = plan.Repair{Reason: fmt.Sprintf("Helm still lists release %s", t.Name)}
 			}
 		}
 	}
