@@ -22,49 +22,49 @@ import (
 
 // live returns a client for the control plane in the environment. Without one, the test
 // is skipped.
-func live(t *testing.T, change ...func(*Options)) *Client {
-	t.Helper()
-	file := kubeconfig(t)
+func live(tb testing.TB, change ...func(*Options)) *Client {
+	tb.Helper()
+	file := kubeconfig(tb)
 	flags := Flags()
-	cache := t.TempDir()
+	cache := tb.TempDir()
 	flags.KubeConfig, flags.CacheDir = &file, &cache
 	o := Options{Getter: flags, UserAgent: "kubectl-tazuna/test (cluster)", FieldManager: "tazuna", CacheDir: cache}
 	for _, c := range change {
 		c(&o)
 	}
 	c, err := Connect(o)
-	require.NoError(t, err)
+	require.NoError(tb, err)
 	return c
 }
 
-func kubeconfig(t *testing.T) string {
-	t.Helper()
+func kubeconfig(tb testing.TB) string {
+	tb.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		tb.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	return file
 }
 
 // namespace creates a namespace for the test. It is deleted afterwards without waiting.
-func namespace(t *testing.T, c *Client) string {
-	t.Helper()
+func namespace(tb testing.TB, c *Client) string {
+	tb.Helper()
 	name := fmt.Sprintf("cluster-%x", time.Now().UnixNano())
-	_, err := c.Create(t.Context(), namespaceMapping, map[string]any{
+	_, err := c.Create(tb.Context(), namespaceMapping, map[string]any{
 		"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name},
 	}, WriteOptions{})
-	require.NoError(t, err)
-	t.Cleanup(func() { remove(t, namespaceMapping, "", name) })
+	require.NoError(tb, err)
+	tb.Cleanup(func() { remove(tb, namespaceMapping, "", name) })
 	return name
 }
 
 // remove deletes an object with a new client, because the test's client may be broken
 // and its context has ended.
-func remove(t *testing.T, m Mapping, namespace, name string) {
-	t.Helper()
-	ctx := context.WithoutCancel(t.Context())
-	if err := live(t).Delete(ctx, m, namespace, name, DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
-		t.Errorf("clean up: %v", err)
+func remove(tb testing.TB, m Mapping, namespace, name string) {
+	tb.Helper()
+	ctx := context.WithoutCancel(tb.Context())
+	if err := live(tb).Delete(ctx, m, namespace, name, DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+		tb.Errorf("clean up: %v", err)
 	}
 }
 
