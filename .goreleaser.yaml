@@ -22,12 +22,7 @@ builds:
       - -gcflags=all=-dwarf=false
       - -gcflags=k8s.io/api/...=-dwarf=false -l
       - -gcflags=k8s.io/client-go/...=-dwarf=false -l
-      - -gcflags=github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/...=-dwarf=false -l
-      - -gcflags=github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/...=-dwarf=false -l
       - -gcflags=sigs.k8s.io/controller-runtime/...=-dwarf=false -l
-      - -gcflags=github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/...=-dwarf=false -l
-      - -gcflags=github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/...=-dwarf=false -l
-      - -gcflags=github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait/...=-dwarf=false -l
     ldflags:
       - -s -w -X main.version=v{{ .Version }}
     goos: [linux, darwin, windows]

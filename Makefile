@@ -2,8 +2,8 @@
 # or container runtime.
 
 # The same flags everywhere, so that every package is compiled once. The flags turn off debug
-# information, which the linker drops anyway. They also turn off inlining in the generated code of
-# Kubernetes and in our code that mostly waits, which makes the build faster and the program smaller.
+# information, which the linker drops anyway. They also turn off inlining in some libraries of
+# Kubernetes, which makes the build faster and the program smaller.
 export CGO_ENABLED := 0
 export GOFLAGS := $(shell cat test/tools/goflags)
 export GOWORK := off
