@@ -4,12 +4,24 @@
 //
 // # Flow
 //
-//	flags ─→ run.Options ─→ run.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
-//	                                       └─ display: shows the plan and the progress ─┘
+// The main commands have the three steps of kubectl's. A step that would be empty is left out.
 //
-// Package cli below has the process that the commands run in, package flags declares their flags, and
-// package packages has the commands for application packages. Package startup has
-// settings that must apply before other packages are initialized.
+//	Complete   adds the arguments and the defaults to the options
+//	Validate   checks the options, without reading a file or the cluster
+//	Run        does the work, and prints its result
+//
+// # Packages below
+//
+//	state, packages   the commands of these two groups
+//	cli               the process that the commands run in
+//	flags             declares flags
+//	options           the flags and arguments that several commands share
+//	views             the flags that choose how a plan is shown
+//	write             shows the plan of a run, asks for confirmation, and prints the progress
+//	environments      runs a command for several environments
+//	help              formats the help
+//	foreign           answers the command lines of Helm, kubectl and kapp
+//	startup           settings that must apply before other packages are initialized
 //
 // # Invariants
 //

@@ -15,15 +15,18 @@
 //
 // They get values, and don't ask which type of run has called them.
 //
+//	connection   the loaded file, its targets and the client         workspace.go
 //	workspace    the records and the desired objects                 workspace.go
 //	comparison   their plan                                          compare.go
 //	proposal     its effects, and the reasons not to write           proposal.go, obstacles.go
 //	             the caller shows Run.Plan, and asks Run.Question
 //	writer       locks the records, and writes the objects           writer.go, locks.go
-//	journal      stores the intent of the run, and later its result  journal.go, intent.go
+//	transaction  gives the facts of the run to the journal           transaction.go, intent.go
 //
 // # Packages below
 //
+//	preflight   the checks before a run, which checks.go calls
+//	journal     stores the intent of a run, and later its result
 //	releases    the steps that concern the releases of charts
 //	hooks       runs the hooks of charts
 //	images      finds the deployed overrides of --image
