@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// coverage says what a result lacks.
-type coverage struct {
+// Coverage says what a result lacks.
+type Coverage struct {
 	// LeftOut counts the objects that -n has filtered out.
 	LeftOut int
 	// HasGap is set if the result lacks a named manifest, or has no record at all. A check then doesn't pass.
@@ -17,7 +17,7 @@ type coverage struct {
 }
 
 // ReportCoverage explains what a result with a number of records lacks.
-func ReportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown int) coverage {
+func ReportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown int) Coverage {
 	missing := set.CheckNamed(ctx)
 	for _, err := range missing {
 		env.Warn(err.Error() + ".")
@@ -31,7 +31,7 @@ func ReportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown i
 	case selectsNothing && len(missing) == 0:
 		NoteNoRecords(ctx, env, set)
 	}
-	return coverage{LeftOut: leftOut, HasGap: len(missing) > 0 || selectsNothing}
+	return Coverage{LeftOut: leftOut, HasGap: len(missing) > 0 || selectsNothing}
 }
 
 // NoteNoRecords explains an empty result.

@@ -26,12 +26,14 @@ func AddOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 	AddFailOnFlag(cmd, &o.FailOn, " (default spec.failOn)")
 }
 
+// AddRemoveAddedFlag adds --remove-added. defaultText ends its help.
 func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
 	flags.For(cmd).Var(OptionalBool{&o.RemoveAdded}, "remove-added",
 		"Remove the fields that people added to recorded objects"+defaultText,
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
+// AddFailOnFlag adds --fail-on. defaultText ends its help.
 func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
 		"drift (overwritten live changes), older-commit (files older than the deployed ones), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
@@ -49,10 +51,14 @@ func AddFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
 // OptionalBool is a boolean flag that is nil unless it is given.
 type OptionalBool struct{ Value **bool }
 
-func (b OptionalBool) Type() string     { return "bool" }
+// Type implements pflag.Value.
+func (b OptionalBool) Type() string { return "bool" }
+
+// IsBoolFlag allows the flag without a value.
 func (b OptionalBool) IsBoolFlag() bool { return true }
 func (b OptionalBool) String() string   { return strconv.FormatBool(*b.Value != nil && **b.Value) }
 
+// Set implements pflag.Value.
 func (b OptionalBool) Set(text string) error {
 	value, err := strconv.ParseBool(text)
 	*b.Value = &value
@@ -68,6 +74,7 @@ type failOnValue struct {
 // FailOnNone is no type of finding, so it only replaces spec.failOn.
 const FailOnNone = "none"
 
+// FailOnWords returns the values that --fail-on accepts.
 func FailOnWords() []string { return append(config.FailOnValues(), FailOnNone) }
 
 func (v failOnValue) Type() string   { return "strings" }

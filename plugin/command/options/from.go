@@ -21,8 +21,10 @@ const FromHelm From = "helm"
 
 func (s *From) String() string { return string(*s) }
 
+// Type implements pflag.Value.
 func (*From) Type() string { return "string" }
 
+// Set implements pflag.Value.
 func (s *From) Set(text string) error {
 	if From(text) != FromHelm {
 		return fmt.Errorf("wanted %s, found %q", FromHelm, text)

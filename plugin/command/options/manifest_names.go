@@ -28,14 +28,18 @@ func ParseManifestNames(list string) (names []string, err error) {
 // ManifestNames is the value of a --manifest that takes several names. It implements pflag.SliceValue.
 type ManifestNames []string
 
+// Type implements pflag.Value.
 func (*ManifestNames) Type() string { return "stringSlice" }
 
 func (m *ManifestNames) String() string { return "[" + strings.Join(*m, ",") + "]" }
 
+// GetSlice implements pflag.SliceValue.
 func (m *ManifestNames) GetSlice() []string { return *m }
 
+// Set implements pflag.Value.
 func (m *ManifestNames) Set(list string) error { return m.Append(list) }
 
+// Append implements pflag.SliceValue.
 func (m *ManifestNames) Append(list string) error {
 	if list == "" {
 		return nil
@@ -43,6 +47,7 @@ func (m *ManifestNames) Append(list string) error {
 	return m.Replace(append(slices.Clone(*m), list))
 }
 
+// Replace implements pflag.SliceValue.
 func (m *ManifestNames) Replace(lists []string) (err error) {
 	*m, err = ParseManifestNames(strings.Join(lists, ","))
 	return err

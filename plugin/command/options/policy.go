@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 )
 
+// AddDeletionFlags adds the flags that override the guards of deletions.
 func AddDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
 	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
 		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
@@ -39,6 +40,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
 
+// AddChangeNamespaceFlag adds --change-namespace.
 func AddChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
 	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
 		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",

@@ -28,16 +28,19 @@ type Records struct {
 	ReadsHistories bool
 }
 
+// AddFlags adds the flags that select records, including -A.
 func (o *Records) AddFlags(cmd *cobra.Command) {
 	AddRecordFlags(cmd, &o.Source)
 	AddAllNamespaces(cmd, &o.AllNamespaces)
 }
 
+// AddAllNamespaces adds -A.
 func AddAllNamespaces(cmd *cobra.Command, all *bool) {
 	flags.For(cmd).BoolVarP(all, "all-namespaces", "A", false,
 		"Show the objects of all namespaces, even with -n. This is the default without -n", flags.Selection)
 }
 
+// Find connects to the cluster, and finds the selected records.
 func (o *Records) Find(ctx context.Context, env *cli.Env) (*inspect.Set, error) {
 	return o.findWith(ctx, env.Loader())
 }

@@ -22,6 +22,7 @@ type Selection struct {
 	filter   string
 }
 
+// AddFlags adds the flags that select objects of a plan.
 func (o *Selection) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	f.StringSliceVar(&o.only, "only", nil,
@@ -49,6 +50,7 @@ func (o *Selection) Narrow(env *cli.Env, r *report.Plan, s report.Selection) (*r
 	return r.Narrow(s)
 }
 
+// Parse checks the flags, and returns their selection.
 func (o *Selection) Parse() (report.Selection, error) {
 	s := report.Selection{Kinds: o.kinds, Names: o.names}
 	for _, word := range o.only {

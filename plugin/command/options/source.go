@@ -106,6 +106,7 @@ func AddClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
+// AddKeepImagesFlag adds --keep-images.
 func AddKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
 	return flags.For(cmd).Var(OptionalBool{&s.KeepImages}, keepImagesFlag,
 		"Repeat the --image overrides that are deployed (default spec.keepImages)",
@@ -163,6 +164,7 @@ func (v environmentValue) Set(name string) error {
 // validateLevel is the value of --validate.
 type validateLevel string
 
+// AddValidateFlag adds --validate, and sets its default.
 func AddValidateFlag(cmd *cobra.Command, s *input.Source) {
 	s.Validate = "strict"
 	flags.For(cmd).Var((*validateLevel)(&s.Validate), "validate",
@@ -190,6 +192,7 @@ func (v *validateLevel) Set(text string) error {
 	return nil
 }
 
+// AddEnvironmentFlag adds -e to a command that needs no files.
 func AddEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
 	flags.For(cmd).VarP(environmentValue{s}, "environment", "e",
 		"Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace", flags.Common)

@@ -50,6 +50,7 @@ type Options struct {
 	IsGiven func(flag string) bool
 }
 
+// AddFlags adds the flags that choose and adjust the view.
 func (o *Options) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	o.Output.AddFlag(cmd, &report.Plan{})
@@ -83,6 +84,7 @@ func (o *Options) AddTextFlags(cmd *cobra.Command) {
 		flags.Output, flags.NotInPlan, flags.NotInUndo)
 }
 
+// Validate refuses unknown views and flags that exclude each other.
 func (o *Options) Validate() error {
 	if err := checkView("--view", o.Name); err != nil {
 		return err
@@ -221,6 +223,7 @@ func (o *Options) ShowsReasons(env *cli.Env) bool {
 		env.PagerCommand(env.Out, o.Pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 
+// PrintOptions adds the flags to the settings of the terminal.
 func (o *Options) PrintOptions(env *cli.Env) (printers.Options, error) {
 	p, err := env.PrintOptions()
 	p.Explain = o.explain

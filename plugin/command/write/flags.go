@@ -51,6 +51,7 @@ func (o *Options) AddUpdateFlags(cmd *cobra.Command) {
 	options.AddChangeNamespaceFlag(cmd, &o.Run.Plan)
 }
 
+// AddFlags adds the flags that the writing commands share.
 func (o *Options) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	r := &o.Run

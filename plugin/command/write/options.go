@@ -36,6 +36,7 @@ type Options struct {
 	undoFlags *pflag.FlagSet
 }
 
+// NewOptions returns the defaults for an operation such as run.OperationApply.
 func NewOptions(operation string) *Options {
 	return &Options{
 		Run: run.Options{

@@ -70,6 +70,7 @@ func (o *Options) review(ctx context.Context, r run.Run, d *display) (run.Run, e
 	}
 }
 
+// ApplyFiles is Start for an apply.
 func (o *Options) ApplyFiles(ctx context.Context, env *cli.Env) error {
 	return o.Start(ctx, env, func(loader *input.Loader) (run.Run, error) { return run.PlanApply(ctx, loader, o.Run, o.Apply) })
 }

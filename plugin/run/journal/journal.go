@@ -239,6 +239,7 @@ func (j *Journal) Finish(ctx context.Context) {
 	j.trimSecrets(ctx)
 }
 
+// FinishRevisions only stores the results. A failure becomes a warning.
 func (j *Journal) FinishRevisions(ctx context.Context) {
 	ctx, cancel := cluster.NewCleanupContext(ctx)
 	defer cancel()
