@@ -108,7 +108,11 @@ func explainLeftover(l plan.Leftover) string {
 	if l.Revision > 0 {
 		why = fmt.Sprintf("not in revision %d; ", l.Revision)
 	}
-	why += CleanParagraph(cmp.Or(l.Reason, "--prune deletes"), "    ")
+	advice := "--prune deletes"
+	if l.ForgetCommand != "" {
+		advice = "it is protected: to keep it, run `" + l.ForgetCommand + "`"
+	}
+	why += CleanParagraph(cmp.Or(l.Reason, advice), "    ")
 	if l.Destroy {
 		why = CleanParagraph(l.Reason, "    ")
 	}

@@ -126,12 +126,15 @@ func QuoteManager(name string) string {
 
 // RecreateNote explains how to recreate an object.
 func RecreateNote(o report.Object) string {
+	if o.AwaitsBinding {
+		return "to resolve: run the command again when the PVC is bound, or restore the live value until then"
+	}
 	if o.IsOfHelm {
 		return "to resolve: restore the live value in the chart, or delete the object before the upgrade"
 	}
 	if o.NeedsRecreateAnnotation() {
 		return `to resolve: restore the live value in the files, or delete and recreate the object ` +
-			`with the annotation ` + plan.RecreateAnnotation + `: "true" (no flag does this for a ` + o.Kind + `)`
+			`with the annotation ` + plan.RecreateAnnotation + `: "true" (no flag does this for a ` + o.Kind + `). That may delete its data`
 	}
 	return "to resolve: restore the live value in the files, or delete and recreate the object with --recreate"
 }

@@ -128,6 +128,7 @@ func (r *run) result(others ...ObjectResult) Result {
 			Notes:      n.notes,
 			Elapsed:    n.elapsed,
 			Err:        n.explanation.err,
+			Restart:    n.explanation.restart,
 			IsUndone:   n.isUndone,
 			IsRestored: n.isRestored,
 			IsOutside:  n.isOutside,

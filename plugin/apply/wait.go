@@ -203,6 +203,7 @@ func (r *run) failAfterWait(n *node, report wait.Report) {
 		err:     report.Err,
 
 		differences: report.Differences,
+		restart:     report.Restart,
 	})
 }
 

@@ -267,6 +267,7 @@ func (t *attempts) pause(ctx context.Context, err error) error {
 	if wait > left {
 		return t.giveUp(err, asked)
 	}
+	notifyRetryObserver(ctx, err)
 	select {
 	case <-t.c.clock.After(wait):
 		return nil

@@ -111,3 +111,15 @@ func TestSecretsOfOneLineShareNoVariable(t *testing.T) {
 		assert.Contains(t, answerLine(t, "upgrade web ./chart "+tt.flags), tt.want)
 	}
 }
+
+func TestHabitsThatWaitOrCompareKeepTheirExitCodes(t *testing.T) {
+	for line, want := range map[string]string{
+		"rollout status deployment/web":      "status --watch --exit-code --timeout",
+		"wait --for=condition=Ready pod/web": "status --watch --exit-code --timeout",
+		"diff upgrade web ./chart":           "exits with 1 for differences",
+		"diff old.yaml new.yaml":             "--against",
+	} {
+		assert.Contains(t, answerLine(t, line), want, line)
+	}
+	assert.NotContains(t, answerLine(t, "deploy -a web -f dir --diff-run --diff-exit-status"), "Use:", "a dry run succeeds in spite of changes")
+}

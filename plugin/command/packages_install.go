@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -58,7 +60,11 @@ func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manife
 	if err := a.write.Validate(); err != nil {
 		return err
 	}
-	return a.write.ApplyFiles(ctx, a.env)
+	err := a.write.ApplyFiles(ctx, a.env)
+	if host.IsRefused(ctx, err) {
+		return fmt.Errorf("%w\nof the flags that override a refusal, packages install only has --force-conflicts", err)
+	}
+	return err
 }
 
 // packagesRemover deletes the objects and records of "packages install".

@@ -14,7 +14,7 @@ import (
 
 func TestUnknownCommandsAndFlagsGetSuggestions(t *testing.T) {
 	for line, want := range map[string]string{
-		"deploy -a web -f x": "apply", "inspect": "status", "ls": "state list", "list": "state list", "delete": "destroy",
+		"deploy -a web -f x": "apply", "inspect": "status", "ls": "status", "list": "status", "delete": "destroy",
 		"aply": "apply", "state ls": "list", "state drfit": "drift", "packages lsit": "list",
 		"diff --prnue": "--prune", "apply -a web": "--manifest", "status --kube-context x": "--context",
 		"desrtoy": "destroy", "state forgt": "forget",

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -46,11 +47,13 @@ func (r *Set) readPast(ctx context.Context, rec *state.Record) foundPast {
 type foundDifferences struct {
 	difference.Result
 	cause *cause.Cause
+	// rollback is the command for Repair.RollbackTo, or "".
+	rollback string
 }
 
 // addDifferences compares each workload in trouble with the time when it was ready, and improves its next step.
-func (r *Set) addDifferences(ctx context.Context, l look, m facts.ManifestStatus, commands cause.Commands, readPast func() foundPast) {
-	troubled := slice.Filter(listObjects(m), func(o *facts.ObjectStatus) bool { return r.findPodCause(o) != nil })
+func (r *Set) addDifferences(ctx context.Context, l look, m *facts.ManifestStatus, commands cause.Commands, readPast func() foundPast) {
+	troubled := slice.Filter(listObjects(*m), func(o *facts.ObjectStatus) bool { return r.findPodCause(o) != nil })
 	troubled = troubled[:min(len(troubled), maxCauses)]
 	if len(troubled) == 0 {
 		return
@@ -74,15 +77,35 @@ func (r *Set) addDifferences(ctx context.Context, l look, m facts.ManifestStatus
 			Commands:     r.Target(m.Record.Address()),
 			Now:          r.Loader.Clock.Now(),
 		}
-		return foundDifferences{finder.Find(ctx, r.findRecorded(ctx, l, o.Live), *c), c}
+		return foundDifferences{Result: finder.Find(ctx, r.findRecorded(ctx, l, o.Live), *c), cause: c}
 	})
+	var rollbacks cluster.Cache[int, string]
 	for i, o := range troubled {
+		if r.differences[o.Key].cause != found[i].cause {
+			found[i].rollback = r.suggestRollback(ctx, m.Record, found[i].Result, &rollbacks)
+		}
 		r.differences[o.Key] = found[i]
 		o.Differences = found[i].Differences
-		if next := r.spellRepair(m.Record, found[i], commands); next != "" {
+		m.Remedies.PreferRollback(found[i].Repair.RollbackTo, found[i].rollback)
+		if next := spellRepair(found[i], commands); next != "" {
 			replaceNext(o, found[i].cause.Advise(commands).Next, next)
 		}
 	}
+}
+
+// suggestRollback returns "" if the result asks for no rollback, or if it is unknown what else must return.
+func (r *Set) suggestRollback(ctx context.Context, rec *state.Record, found difference.Result, known *cluster.Cache[int, string]) string {
+	repair := found.Repair
+	if repair.RollbackTo == 0 {
+		return ""
+	}
+	command, err := known.Get(repair.RollbackTo, func() (string, error) {
+		return r.source.SuggestRollback(ctx, rec, repair.RollbackTo, repair.Created)
+	})
+	if err != nil {
+		found.Differences.NotChecked = append(found.Differences.NotChecked, rollback.UnreadSeries)
+	}
+	return command
 }
 
 // findPodCause returns the cause of an object or of its first warning with one. It returns nil unless that is about a workload.
@@ -116,7 +139,7 @@ func (r *Set) findRecorded(ctx context.Context, l look, live *unstructured.Unstr
 }
 
 // spellRepair returns "" if the step of the cause stays.
-func (r *Set) spellRepair(rec *state.Record, found foundDifferences, commands cause.Commands) string {
+func spellRepair(found foundDifferences, commands cause.Commands) string {
 	c := found.cause
 	switch {
 	case found.HasAdmittedMemoryLimit && c.Trouble.Ending == readiness.OutOfMemory:
@@ -124,7 +147,7 @@ func (r *Set) spellRepair(rec *state.Record, found foundDifferences, commands ca
 	case !c.Advise(commands).OnlyShowsLog:
 		return ""
 	case found.Repair.RollbackTo > 0:
-		return r.source.SuggestRollback(rec, found.Repair.RollbackTo, found.Repair.Prunes)
+		return found.rollback
 	}
 	return found.Repair.Cure.Spell(commands)
 }

@@ -169,7 +169,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		differences:  map[state.Key]foundDifferences{},
 		drifts:       map[state.Address]*foundDrift{},
 	}
-	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole, findTarget: r.Target}
+	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole}
 	return r, err
 }
 

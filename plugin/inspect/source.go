@@ -4,18 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -40,8 +38,9 @@ type Source interface {
 	Refresh(ctx context.Context) (hasChanged bool, err error)
 
 	SuggestRemedies(rec *state.Record) facts.Remedies
-	// SuggestRollback returns the next step that restores a revision. prunes asks it to delete newer objects.
-	SuggestRollback(rec *state.Record, revision int, prunes bool) string
+	// SuggestRollback returns the step that undoes the releases since a revision, or "" if none is sure. created has
+	// the objects that they are known to have created.
+	SuggestRollback(ctx context.Context, rec *state.Record, revision int, created []object.Ref) (string, error)
 	// DescribeRelease is nil unless a record that was read is a release of Helm.
 	DescribeRelease(at state.Address) *facts.HelmRelease
 }
@@ -51,7 +50,6 @@ type ownRecords struct {
 	*records.Lookup
 	// readRecord also reports the state of a record to the user.
 	readRecord func(context.Context, state.Address) (*state.Record, error)
-	findTarget func(state.Address) target.Target
 	keys       cluster.Cache[state.Home, []byte]
 }
 
@@ -125,15 +123,4 @@ func (*ownRecords) Refresh(context.Context) (bool, error) { return false, nil }
 
 func (*ownRecords) SuggestRemedies(rec *state.Record) facts.Remedies {
 	return facts.Remedies{ForMissing: "apply manifest " + rec.Manifest + " again. That creates it, if the files still contain it"}
-}
-
-func (s *ownRecords) SuggestRollback(rec *state.Record, revision int, prunes bool) string {
-	flags := []string{"--to", strconv.Itoa(revision)}
-	if prunes {
-		flags = append(flags, string(plan.Prune))
-	}
-	if rec.FieldManager != "" && rec.FieldManager != plan.DefaultFieldManager {
-		flags = append(flags, "--field-manager", rec.FieldManager)
-	}
-	return s.findTarget(rec.Address()).Command("rollback", flags...).String()
 }

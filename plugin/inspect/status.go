@@ -100,7 +100,7 @@ func (r *Set) judge(
 	all := listObjects(out...)
 	l := r.findWarnings(ctx, all)
 	r.findCauses(ctx, l, all)
-	for _, m := range out {
+	for i, m := range out {
 		t := r.Target(m.Record.Address())
 		commands := cause.Commands{
 			Plugin:    r.Loader.Program,
@@ -114,7 +114,7 @@ func (r *Set) judge(
 		}
 		readPast := sync.OnceValue(func() foundPast { return r.readPast(ctx, m.Record) })
 		r.addChanges(ctx, l, m, readPast)
-		r.addDifferences(ctx, l, m, commands, readPast)
+		r.addDifferences(ctx, l, &out[i], commands, readPast)
 	}
 	for _, o := range all {
 		limitDetails(o, r.Filter.Object != "")

@@ -84,7 +84,7 @@ func (o *Object) Failure() error {
 }
 
 // HeldAdvice ends the message about a deletion that a failed read holds.
-const HeldAdvice = `Run the command again when the API answers, or stop tracking the object with "state forget"`
+const HeldAdvice = `Run the command again when the API answers, or stop tracking the object with "state forget MANIFEST KIND/NAME --keep-objects"`
 
 // CountHeld counts the deletions that failed reads hold.
 func CountHeld(leftover []Leftover) int {

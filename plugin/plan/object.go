@@ -117,6 +117,10 @@ type Object struct {
 	FollowsHook bool
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool
+	// HasFinalizedObjects is set for a CRD that has left the files, if a controller must help to delete its objects.
+	HasFinalizedObjects bool
+	// AwaitsBinding is set for a PVC whose change the server only refuses until the PVC is bound.
+	AwaitsBinding bool
 	// Finished is set for a Job with a TTL that has run with the desired content. It is only recorded. An undo
 	// deletes a later Job of its name.
 	Finished bool

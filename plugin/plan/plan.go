@@ -125,6 +125,8 @@ type Leftover struct {
 	Destroy bool `json:"destroy,omitempty"`
 	// Revision is the target of a rollback, which doesn't have the object. It is 0 in other runs.
 	Revision int `json:"revision,omitempty"`
+	// ForgetCommand is set for a protected object that only stays because the run has no --prune.
+	ForgetCommand string `json:"-"`
 	// InUse is set if the object only stays because others refer to it.
 	InUse bool `json:"-"`
 	// Outlives is set for a created Namespace or a CRD of crds/, which stays after its release.

@@ -90,7 +90,7 @@ func (a *Adopt) Execute(ctx context.Context, observer Observer) (*Result, error)
 		outcome, err = a.write(ctx, w)
 	}
 	if a.conn.needsAdvice(ctx, err) {
-		w.result.Next = a.planned.suggestInspection(outcome)
+		w.result.Next = a.planned.suggestNext(outcome)
 	}
 	return w.completeResult(ctx, a.planned, err), err
 }

@@ -75,19 +75,17 @@ func (c *comparison) suggestRollbacks(ctx context.Context, tx *transaction) (com
 		return nil, nil
 	}
 	beside := c.ws.records[involved[0]].Address()
-	series, readErr := c.ws.readSeries(ctx, histories, beside, order...)
+	series, readErr := rollback.ReadSeries(c.ws.newHistoryReader(ctx, beside), histories, order...)
 	for name := range histories {
 		if _, isKnown := c.conn.targets[name]; !isKnown && series.Has(name) {
 			beside.Manifest = name
 			c.conn.targets[name] = c.conn.lookup.Describe(ctx, beside)
 		}
 	}
-	manager := c.result.Planner.FieldManager
-	advice := series.Advise(involved, order, func(names []string) bool {
-		return len(c.conn.targets.formatRollbacks(manager, rollback.Command{Manifests: names})) == 1
-	})
+	formatter := c.conn.targets.newFormatter(c.result.Planner.FieldManager)
+	advice := series.Advise(involved, order, formatter.CanJoin)
 	if readErr != nil && len(advice.Commands) > 0 {
-		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", unreadSeries, readErr))
+		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", rollback.UnreadSeries, readErr))
 	}
-	return c.conn.targets.formatRollbacks(manager, advice.Commands...), advice.Notes
+	return formatter.Format(advice.Commands...), advice.Notes
 }

@@ -3,8 +3,10 @@ package run
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -41,6 +43,7 @@ func (ws *workspace) preparePlanner(policy planner.Policy) planner.Planner {
 		FindHeldBack: ws.conn.findHeldBack,
 	}
 	settings.NewMoveCommand = ws.conn.newMoveCommand
+	settings.NewForgetCommand = ws.newForgetCommand
 	if ws.conn.loader.NewClaimsPreview != nil {
 		settings.PreviewClaims = ws.conn.loader.NewClaimsPreview(ws.conn.loaded.Defaults())
 	}
@@ -51,6 +54,22 @@ func (conn *connection) newMoveCommand(manifest string) shell.Command {
 	inDefaultHome := conn.targets[manifest]
 	inDefaultHome.Home = ""
 	return inDefaultHome.MoveCommand(conn.store.Home)
+}
+
+// newForgetCommand names the object by its key if KIND/NAME would select other objects, or -n another record.
+func (ws *workspace) newForgetCommand(manifest string, ref object.Ref) shell.Command {
+	t := ws.conn.targets[manifest]
+	name := strings.ToLower(ref.Kind) + "/" + ref.Name
+	isNamesake := func(e state.Entry) bool {
+		return e.Key.Kind == ref.Kind && e.Key.Name == ref.Name && e.Key.Ref() != ref
+	}
+	isElsewhere := t.IsInstallation && ref.Namespace != "" && ref.Namespace != t.Namespace
+	rec := ws.findInput(manifest).Record
+	if isElsewhere || slices.ContainsFunc(rec.Entries, isNamesake) {
+		entry, _ := rec.Find(ref)
+		name = strings.TrimPrefix(entry.Key.String(), entry.Key.Manifest+"/")
+	}
+	return t.Command("state forget", name, "--keep-objects")
 }
 
 func (conn *connection) findHeldBack(

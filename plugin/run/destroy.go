@@ -146,7 +146,7 @@ func (d *Destroy) Execute(ctx context.Context, observer Observer) (*Result, erro
 		outcome, err = d.write(ctx, w)
 	}
 	if d.conn.needsAdvice(ctx, err) {
-		w.result.Next = d.planned.suggestInspection(outcome)
+		w.result.Next = d.planned.suggestNext(outcome)
 	}
 	return w.completeResult(ctx, d.planned, err), err
 }

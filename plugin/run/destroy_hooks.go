@@ -127,7 +127,10 @@ func (h deletionHooks) build(
 }
 
 func explainUnknownHooks(err error) error {
-	return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
+	if isFailedRequest(err) {
+		return fmt.Errorf("%w\nnothing was deleted: run the command again", err)
+	}
+	return fmt.Errorf("%w\nthe deletion hooks are unknown: fix that and run the command again, or use --no-hooks to delete without them", err)
 }
 
 // readInstalledRevisions returns at least one revision. Without a history, it only has the names of the overrides.
@@ -255,7 +258,7 @@ func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
 func suggestNoHooks(gate apply.Gate) apply.Gate {
 	return func(ctx context.Context, report func(apply.Event)) error {
 		if err := gate(ctx, report); err != nil {
-			return fmt.Errorf("%w\ndestroy --no-hooks deletes the rest without hooks", err)
+			return fmt.Errorf("%w\nrun the command again to repeat the hook. destroy --no-hooks deletes the rest without hooks", err)
 		}
 		return nil
 	}

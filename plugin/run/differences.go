@@ -31,7 +31,9 @@ func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFi
 			pasts[name] = difference.NewPast(past.History())
 		}
 	}
-	find = func(ctx context.Context, causes cause.Finder, o *plan.Object, live *unstructured.Unstructured, why cause.Cause) *facts.Differences {
+	find = func(
+		ctx context.Context, causes cause.Finder, o *plan.Object, live *unstructured.Unstructured, why cause.Cause,
+	) (*facts.Differences, string) {
 		once.Do(copyHistories)
 		finder := difference.Finder{
 			Pods:         causes.Pods,
@@ -42,7 +44,8 @@ func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFi
 			Commands:     targets[o.Manifest],
 			Now:          c.conn.loader.Clock.Now(),
 		}
-		return finder.Find(ctx, live, why).Differences
+		found := finder.Find(ctx, live, why)
+		return found.Differences, found.Restart
 	}
 	return find, func() { once.Do(func() {}) }
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
@@ -17,54 +16,31 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// unreadSeries is the fact that an error of readSeries leaves open.
-const unreadSeries = "whether the failed runs have changed further manifests"
-
-// readSeries adds the histories of the given manifests, and then those that the failed runs name. Unknown records
-// have the environment and the namespace of beside. A history that can't be read counts as empty.
-func (ws *workspace) readSeries(
-	ctx context.Context, known rollback.Histories, beside state.Address, names ...string,
-) (*rollback.Series, error) {
-	names = slice.Filter(names, func(name string) bool { return known[name] == nil })
-	namedErr := ws.addHistories(ctx, known, beside, names)
-	series := rollback.NewSeries(known)
-	further := series.ListUnread()
-	if len(further) == 0 {
-		return series, namedErr
-	}
-	furtherErr := ws.addHistories(ctx, known, beside, further)
-	return rollback.NewSeries(known), cmp.Or(namedErr, furtherErr)
-}
-
-func (ws *workspace) addHistories(ctx context.Context, known rollback.Histories, beside state.Address, names []string) error {
-	histories := make([]*history.History, len(names))
-	err := cluster.ForEach(names, func(i int, name string) (err error) {
+// newHistoryReader looks for unknown records in the environment and the namespace of beside.
+func (ws *workspace) newHistoryReader(ctx context.Context, beside state.Address) rollback.HistoryReader {
+	return func(name string) (_ *history.History, err error) {
 		rec := ws.records[name]
 		if rec == nil {
 			at := beside
 			at.Manifest = name
 			rec, err = ws.conn.store.Read(ctx, at)
 		}
-		if err == nil && rec.Exists {
-			histories[i], err = history.Read(ctx, cmp.Or(ws.conn.earlyHistories, ws.conn.store), rec, ws.hasher)
+		if err != nil || !rec.Exists {
+			return nil, err
 		}
-		return err
-	})
-	for i, name := range names {
-		known[name] = cmp.Or(histories[i], &history.History{})
+		return history.Read(ctx, cmp.Or(ws.conn.earlyHistories, ws.conn.store), rec, ws.hasher)
 	}
-	return err
 }
 
 // findSeries decides whether the manifests return from a series of failed runs. Those that have no part in it then
 // leave the rollback.
 func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories rollback.Histories) error {
-	series, err := ws.readSeries(ctx, histories, ws.records[r.manifests[0]].Address())
+	series, err := rollback.ReadSeries(ws.newHistoryReader(ctx, ws.records[r.manifests[0]].Address()), histories)
 	if isFailedRequest(err) {
 		return fmt.Errorf("roll back: %w\nnothing was written: run the command again", err)
 	}
 	if err != nil {
-		ws.remarks.Add(plan.NotChecked(plan.TypeRollback, "not checked: %s: %v", unreadSeries, err))
+		ws.remarks.Add(plan.NotChecked(plan.TypeRollback, "not checked: %s: %v", rollback.UnreadSeries, err))
 	}
 	if !series.HasLastRunFailed(r.manifests) {
 		return nil
@@ -87,7 +63,7 @@ func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories roll
 func (ws *workspace) noteFailureElsewhere(series *rollback.Series, manifests []string, fieldManager string) {
 	text := fmt.Sprintf("only the last run is undone. It failed in manifest %s, which isn't rolled back",
 		wording.List(series.ListFailed(manifests), maxRefusals))
-	further := ws.conn.targets.formatRollbacks(fieldManager, series.ListFurtherCommands(manifests)...)
+	further := ws.conn.targets.newFormatter(fieldManager).Format(series.ListFurtherCommands(manifests)...)
 	if len(further) > 0 {
 		text += ". To undo the earlier failed runs too, run:\n" + strings.Join(further, "\n")
 	}

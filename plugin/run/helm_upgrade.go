@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -221,7 +222,11 @@ func (h *helmPrediction) addRemarks(p *plan.Plan) {
 	h.ws.remarks.Add(preflight.ListBuildWarnings(h.result)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, results)...)
 	p.Findings.Add(input.ListUnusedValues(results)...)
+	isTracked := func(o *plan.Object) bool { return fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != "" }
 	switch {
+	case len(h.revisions) == 0 && slices.ContainsFunc(p.Objects, isTracked):
+		p.Findings.Add(plan.Caution(plan.TypeHelmRelease,
+			"Helm doesn't list release %s, and this plugin has taken over its objects: use plain diff, without --from helm", h.key.Name))
 	case len(h.revisions) == 0:
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
 	case storage.IsPending(h.last.Status):

@@ -2,13 +2,15 @@ package run
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // needsAdvice reports whether a run has failed in a way that further commands may help with.
@@ -16,8 +18,28 @@ func (conn *connection) needsAdvice(ctx context.Context, err error) bool {
 	return err != nil && ctx.Err() == nil && !conn.loaded.File.IsBuiltIn
 }
 
-// suggestInspection returns a command that shows more about the first object in trouble.
-func (c *comparison) suggestInspection(outcome apply.Result) NextCommands {
+// isResultUnknown reports whether a run has only failed because it has lost the cluster, so its release may be good.
+func isResultUnknown(outcome apply.Result) bool {
+	var failures []error
+	for _, o := range outcome.Objects {
+		if o.Outcome == apply.OutcomeFailed {
+			failures = append(failures, o.Err)
+		}
+	}
+	for _, gate := range outcome.Gates {
+		failures = append(failures, gate.Err)
+	}
+	isKnown := func(err error) bool { return !errors.Is(err, wait.ErrUnknown) }
+	return len(failures)+len(outcome.Unsaved) > 0 && !slices.ContainsFunc(failures, isKnown)
+}
+
+// suggestNext returns the commands that replace outdated Pods, or else one that shows more about the first
+// object in trouble.
+func (c *comparison) suggestNext(outcome apply.Result) NextCommands {
+	if restarts := c.suggestRestarts(outcome); len(restarts) > 0 {
+		const note = "The failing Pods are older than their restored settings. Replace them, and run the same command again."
+		return NextCommands{Restarts: restarts, Notes: []string{note}}
+	}
 	recorded := slice.Reject(outcome.Objects, func(o apply.ObjectResult) bool { return o.IsOutside })
 	for _, o := range recorded {
 		if o.HasLog {
@@ -44,17 +66,21 @@ func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 	return c.conn.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
 }
 
-// formatRollbacks returns the command lines. A command needs several if different flags select its manifests.
-func (all targets) formatRollbacks(fieldManager string, commands ...rollback.Command) (lines []string) {
-	for _, c := range commands {
-		if fieldManager != plan.DefaultFieldManager {
-			c.Flags = append(slices.Clip(c.Flags), "--field-manager", fieldManager)
+func (all targets) newFormatter(fieldManager string) rollback.Formatter {
+	return rollback.Formatter{FindTarget: func(name string) target.Target { return all[name] }, FieldManager: fieldManager}
+}
+
+// suggestRestarts returns the commands that replace the Pods which have missed their restored settings. It returns
+// none if the run has also failed for another reason.
+func (c *comparison) suggestRestarts(outcome apply.Result) (commands []string) {
+	for _, o := range outcome.Objects {
+		switch {
+		case o.Outcome != apply.OutcomeFailed:
+		case o.Restart == "" || len(outcome.Gates) > 0:
+			return nil
+		default:
+			commands = append(commands, o.Restart+shell.Command(c.Plan.ClusterFlags).Suffix())
 		}
-		var selected []target.Target
-		for _, name := range c.Manifests {
-			selected = append(selected, all[name])
-		}
-		lines = append(lines, target.JoinCommands(selected, "rollback", c.Flags...)...)
 	}
-	return lines
+	return commands
 }

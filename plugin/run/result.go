@@ -84,6 +84,8 @@ type NextCommands struct {
 	Logs, Status string
 	// Rollbacks undo a failed apply, or get past the refusals of a rollback.
 	Rollbacks []string
-	// Notes say how far back the rollback of a failed apply goes, and what it leaves.
+	// Restarts replace the Pods that only fail because they haven't read their restored settings.
+	Restarts []string
+	// Notes explain the commands, such as how far back a rollback goes, and what it leaves.
 	Notes []string
 }

@@ -160,7 +160,7 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 		w.result.KeptFields = r.current.restoration.ListKeptFields(r.Plan())
 	}
 	if r.conn.needsAdvice(ctx, err) {
-		w.result.Next = r.planned.suggestInspection(outcome)
+		w.result.Next = r.planned.suggestNext(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
 			w.result.Next.Rollbacks = r.suggestRetry()
 		}

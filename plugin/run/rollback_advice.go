@@ -20,7 +20,7 @@ func (r *Rollback) suggestRetry() []string {
 		return nil
 	}
 	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
-	return r.conn.targets.formatRollbacks(r.options.Plan.FieldManager, retry)
+	return r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(retry)
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.

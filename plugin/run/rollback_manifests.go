@@ -34,7 +34,7 @@ func checkOneEnvironment(all targets) error {
 // planManifests chooses a revision for each manifest, and plans all of them together.
 func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionPlan, error) {
 	histories := rollback.Histories{}
-	if err := ws.addHistories(ctx, histories, state.Address{}, r.manifests); err != nil {
+	if err := histories.Read(ws.newHistoryReader(ctx, state.Address{}), r.manifests); err != nil {
 		return nil, fmt.Errorf("roll back: %w", err)
 	}
 	if r.current == nil && len(r.manifests) > 1 {

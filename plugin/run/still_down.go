@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/difference"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -24,7 +26,9 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 	live, err := c.conn.readLive(ctx, entries)
 	for _, o := range candidates {
 		now := live[o.Ref].Body
+		label := "still not ready"
 		if err != nil || live[o.Ref].Err != nil { // the plan has the last known state
+			label = "can't be read now, and wasn't ready before the run"
 			now = o.Live
 		}
 		if now == nil {
@@ -32,10 +36,23 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 		}
 		verdict := o.Readiness(now, c.Plan.Rules)
 		if verdict.State != readiness.Ready && !verdict.IsPaused {
-			w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "still not ready: %s",
+			w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "%s: %s", label,
 				plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())}).About(o.Ref))
+			w.result.Findings.Add(c.noteMissedSettings(o, outcome)...)
 		}
 	}
+}
+
+// noteMissedSettings leads to status, which knows which Pods of an unready workload may be replaced.
+func (c *comparison) noteMissedSettings(o *plan.Object, outcome apply.Result) plan.Findings {
+	settings := links.ListTargets(o.Ref, o.Desired.Body, difference.IsSetting)
+	isWritten := func(r apply.ObjectResult) bool { return r.Written && slices.Contains(settings, r.Ref) }
+	if o.Op != plan.OpNone || !slices.ContainsFunc(outcome.Objects, isWritten) {
+		return nil
+	}
+	command := c.inspectCommand("status", apply.ObjectResult{Manifest: o.Manifest, Ref: o.Ref})
+	const text = "the Pods of %s may need a restart to read their settings. To see how, run: %s"
+	return plan.Findings{plan.Note(plan.TypeReadiness, text, o.Ref.Brief(), command).About(o.Ref)}
 }
 
 func listUnreadyWorkloads(p *plan.Plan, outcome apply.Result) []*plan.Object {

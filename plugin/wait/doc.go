@@ -24,7 +24,8 @@
 //	confirmation.go, doubt.go  those of a watched one
 //	judge.go, reload.go        the verdict on one state of an object
 //	first_answer.go            the longer wait for a known operator
-//	containers.go              the history of each container
+//	unknown.go                 a subject that can't be read
+//	containers.go  the history of each container
 //	pods.go, stuck.go          what the Pods of a waiting subject show
 //
 // # Invariants

@@ -120,6 +120,10 @@ func (s *subject) needsLook(now time.Time) bool {
 // Pods settled?
 func (c *confirmation) examine(t *step, s *subject, found Sight) {
 	s.watch.lookedAt = t.now
+	s.sight = sight{seenAt: t.now}
+	if found.Live == nil {
+		s.sight.err = found.Err
+	}
 	switch {
 	case c.retriesLook(t, s, found):
 	case found.IsMissing && !kinds.IsWorkload(s.Planned.Ref): // some operators delete a request that they have served

@@ -164,8 +164,12 @@ func (t *step) failOverwritten(s *subject) {
 }
 
 // failWithCause asks for the conditions, events and logs about a failure, and then fails the object with them. reason
-// is masked.
+// is masked. If the object can't be read, reason is about an earlier state, and isn't reported.
 func (t *step) failWithCause(s *subject, reason string) {
+	if err := s.sight.findError(t.now); err != nil {
+		t.failUnknown(s, err)
+		return
+	}
 	s.state = explaining
 	s.failure = reason
 	t.hasFailure = true

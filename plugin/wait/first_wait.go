@@ -66,6 +66,7 @@ func (t *step) wait(s *subject, u *unstructured.Unstructured, reason string, lim
 	s.state = waiting
 	s.latest = u
 	s.reason = reason
+	s.sight = sight{seenAt: t.now}
 	s.waits++
 	t.report(s, Report{Type: Began, IsResumable: s.requiresReady() || o.Op.Writes() || s.hasReloader() || s.isReloaded()})
 	if t.stopped != 0 {
@@ -100,7 +101,10 @@ func (t *step) limitWait(s *subject, limit time.Duration) {
 	if t.RunTimeout > 0 {
 		limit = min(limit, t.RunTimeout-t.since(t.Started))
 	}
-	t.whileWaiting(s, limit-min(lastReadLead, limit/4), func(t *step) { t.request(Read{ID: s.ID}) })
+	t.whileWaiting(s, limit-min(lastReadLead, limit/4), func(t *step) {
+		s.sight.awaitsLastRead = true
+		t.request(Read{ID: s.ID})
+	})
 }
 
 // observe handles a state of a waiting subject.

@@ -24,6 +24,8 @@ type harness struct {
 	live, pods string
 	// log has the time and the type of each report that ends a wait, or warns.
 	log, reasons []string
+	// isSilent is set if a Read gets no answer.
+	isSilent bool
 	// explanations counts the requests for the cause of a failure.
 	explanations int
 }
@@ -65,6 +67,10 @@ func (h *harness) answer(request Request) {
 	switch r := request.(type) {
 	case Alarm:
 		h.alarms = append(h.alarms, r)
+	case Read:
+		if !h.isSilent {
+			h.send(Seen{ID: r.ID, Live: h.waiter.find(r.ID).latest})
+		}
 	case Explain:
 		h.explanations++
 		h.send(Explained{ID: r.ID})

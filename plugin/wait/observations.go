@@ -19,10 +19,12 @@ type Seen struct {
 // Missing says that an object doesn't exist any more.
 type Missing struct{ ID ID }
 
-// Unreadable says that the server keeps refusing to show an object.
+// Unreadable says that a read of an object has failed. The caller tries again.
 type Unreadable struct {
 	ID  ID
 	Err error
+	// IsDenied is set if the server refuses the user's credentials or permissions.
+	IsDenied bool
 }
 
 // Pods is the result of one PodQuery.
@@ -91,12 +93,14 @@ type LastEvent struct {
 type Explained struct {
 	ID    ID
 	Cause cause.Cause
-	// Differences may be set for a failed workload.
+	// Differences and Restart are those of Report.
 	Differences *facts.Differences
+	Restart     string
 }
 
 func (o Seen) handle(t *step) {
 	if s := t.findIn(waiting, o.ID); s != nil {
+		t.noteRead(s)
 		t.observe(s, o.Live)
 	}
 }
@@ -109,7 +113,7 @@ func (o Missing) handle(t *step) {
 
 func (o Unreadable) handle(t *step) {
 	if s := t.findIn(waiting, o.ID); s != nil {
-		t.failUnseen(s, "can't read the object while waiting: "+t.DescribeError(s.Planned, o.Err), o.Err)
+		t.noteFailedRead(s, o)
 	}
 }
 
@@ -143,6 +147,7 @@ func (o Explained) handle(t *step) {
 	if s := t.findIn(explaining, o.ID); s != nil {
 		failed := s.describeFailure(o.Cause)
 		failed.Differences = o.Differences
+		failed.Restart = o.Restart
 		t.end(s, failed)
 	}
 }

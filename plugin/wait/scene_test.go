@@ -24,6 +24,7 @@ type scene struct {
 	change   func(*Policy, *plan.Object)
 	needed   Progress
 	activity Activity
+	isSilent bool
 	events   []event
 	// wanted is the log of the harness. reason is a part of the reasons in it.
 	wanted, reason string
@@ -73,6 +74,7 @@ func (s scene) play(t *testing.T) *harness {
 	}
 	h := newHarness(t, s.policy, subject.Planned)
 	h.activity = s.activity
+	h.isSilent = s.isSilent
 	h.send(Begin{subject})
 	for _, e := range s.events {
 		h.runUntil(e.at)

@@ -15,6 +15,7 @@
 //	deletions_test.go         environments prune objects with claims, owners and references
 //	rollback_test.go          random applies and rollbacks, with kills; a second cluster is the oracle
 //	rollback_projects_test.go failed releases of three manifests, and the rollback that they advise
+//	rollback_advice_test.go   incidents in which a user only pastes the steps of the run and of status
 //	environments_test.go      two environments in one cluster; two clusters are the oracle
 //	migration_test.go         a shared record of format 3, and SIGKILL of its migration
 //	controller_test.go        SIGKILL of the packages controller at random moments

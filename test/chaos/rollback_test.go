@@ -55,6 +55,13 @@ func TestRollbacksFollowTheModel(t *testing.T) {
 			m.playIncident()
 		}
 	})
+	t.Run("advice", func(t *testing.T) {
+		t.Parallel()
+		m := newOnCall(t, withNodes, seed)
+		for i := range steps / 6 {
+			m.playIncident(i)
+		}
+	})
 	t.Run("kills", func(t *testing.T) {
 		t.Parallel()
 		newPast(t, p, twin, "killed", seed).killAtEveryRequest()

@@ -21,6 +21,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"tazuna":            cmdTazuna,
 		"kubectl":           cmdKubectl,
 		"cpctl":             cmdCpctl,
+		"follow":            cmdFollow,
 		"code":              cmdCode,
 		"writes":            cmdWrites,
 		"apply-twice":       cmdApplyTwice,
@@ -62,6 +63,7 @@ func cmdTazuna(ts *testscript.TestScript, neg bool, args []string) {
 func (run *script) tazuna(ts *testscript.TestScript, neg bool, args []string) {
 	run.beginRun(ts)
 	run.exec(ts, neg, "kubectl-tazuna", run.addChartFlags(args)...)
+	run.last = lastRun{arguments: args, output: readOutput(ts)}
 }
 
 // beginRun sets a new user agent for the next run of the plugin. The control plane counts requests

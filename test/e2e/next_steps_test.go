@@ -40,6 +40,7 @@ func checkNextSteps(output string) error {
 	if !strings.Contains(output, "tazuna ") {
 		return nil
 	}
+	output = strings.ReplaceAll(output, " && kubectl", "\nand: kubectl")
 	for _, match := range printedCommand.FindAllStringSubmatch(ansi.Strip(output), -1) {
 		line := cmp.Or(match[1:]...)
 		if err := parseCommand(line); err != nil {
@@ -49,15 +50,18 @@ func checkNextSteps(output string) error {
 	return nil
 }
 
+func splitWords(line string) (words []string) {
+	for _, word := range shellWord.FindAllString(line, -1) {
+		words = append(words, quotedPart.ReplaceAllString(word, "$1$2$3"))
+	}
+	return words
+}
+
 func parseCommand(line string) error {
 	if strings.ContainsAny(quotedPart.ReplaceAllString(line, ""), `'"{}()<>|&;*$`) {
 		return errors.New("it lacks quotes for the shell")
 	}
-	var words []string
-	for _, word := range shellWord.FindAllString(line, -1) {
-		words = append(words, quotedPart.ReplaceAllString(word, "$1$2$3"))
-	}
-	cmd, rest, err := newCommandTree().Find(words)
+	cmd, rest, err := newCommandTree().Find(splitWords(line))
 	if err != nil {
 		return err
 	}

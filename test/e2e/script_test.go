@@ -78,6 +78,7 @@ func scriptName(env *testscript.Env) string {
 
 // script is the state of a running script.
 type script struct {
+	last lastRun
 	site
 	id   string
 	runs int // number of runs of the plugin so far

@@ -45,7 +45,7 @@ var mayImport = map[string][]string{
 	"plugin/cluster/podlog":      {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
 	"plugin/inspect/owned":       {"plugin/cluster", "plugin/cluster/pods", "plugin/readiness", "plugin/rules"},
 	"plugin/inspect/cause":       {"plugin/inspect/owned", "plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
-	"plugin/inspect/difference":  {"plugin/inspect/cause", "plugin/inspect/facts", "plugin/cluster/pods", "plugin/mask", "plugin/object/fields", "plugin/plan/compare", "plugin/plan/deletion", "plugin/readiness", "plugin/rules", "plugin/state", "plugin/state/history"},
+	"plugin/inspect/difference":  {"plugin/inspect/cause", "plugin/inspect/facts", "plugin/cluster/pods", "plugin/mask", "plugin/object/fields", "plugin/plan/compare", "plugin/readiness", "plugin/rules", "plugin/state", "plugin/state/history"},
 	"plugin/inspect/warnings":    {"plugin/inspect/owned", "plugin/plan", "plugin/plan/view", "plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/state":               {"plugin/readiness", "plugin/object", "plugin/mask", "plugin/cluster"},
 	"plugin/state/history":       {"plugin/readiness", "plugin/mask", "plugin/cluster", "plugin/state"},
@@ -90,7 +90,7 @@ var mayImport = map[string][]string{
 	"plugin/run": {
 		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
 		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/records", "plugin/records/edit", "plugin/inspect/logs",
-		"plugin/inspect/cause", "plugin/inspect/difference", "plugin/inspect/facts", "plugin/wait/observe",
+		"plugin/inspect/cause", "plugin/inspect/difference", "plugin/inspect/facts", "plugin/wait",
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
 	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
@@ -98,11 +98,11 @@ var mayImport = map[string][]string{
 	"plugin/run/journal":   {"plugin/apply", "plugin/build/override", "plugin/cluster", "plugin/mask", "plugin/plan", "plugin/readiness", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
-	"plugin/run/hooks":     {"plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/readiness", "plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/run/hooks":     {"plugin/wait", "plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/rollback":  {"plugin/target", "plugin/readiness", "plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
 	"plugin/records":            {"plugin/helm", "plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
-	"plugin/inspect":            {"plugin/inspect/owned", "plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect":            {"plugin/run/rollback", "plugin/inspect/owned", "plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},

@@ -47,7 +47,8 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 	}
 	code, message := ExitCode(ctx, err)
 	if e.unconfigured.Load() && cluster.IsDefaultServerDown(message) {
-		message = "no cluster is configured: set KUBECONFIG or use --kubeconfig, and select a context"
+		message = "no cluster is configured: set KUBECONFIG or use --kubeconfig, and select a context\n" +
+			"these commands need none: build, check, diff --against, and packages render"
 	}
 	message = printers.Message(e.Scrub(message))
 	if finishErr := e.tracing.finish(e, code, message); finishErr != nil {

@@ -32,6 +32,10 @@ type typedFlag struct {
 // longName returns the name for the table of habits.
 func (f typedFlag) longName() string { return "--" + strings.TrimLeft(f.name, "-") }
 
+func (f typedFlag) failsOnChanges() bool {
+	return f.name == "--diff-exit-status" || f.name == "--detailed-exitcode"
+}
+
 func (f typedFlag) keepsDependents() bool {
 	return f.name == "--cascade" && (f.value == "orphan" || f.value == "false")
 }
@@ -60,7 +64,7 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 		}
 	}
 	if line.cmd.Name() == "diff" && len(line.arguments) == 3 && line.arguments[0] == "upgrade" {
-		line.renamed = append(line.renamed, "diff upgrade: use diff --from helm")
+		line.renamed = append(line.renamed, "diff upgrade: use diff --from helm. It exits with 1 for differences, where helm diff exits with 0 or 2")
 		line.isHelmDiff = true
 		line.arguments = line.arguments[1:]
 	}

@@ -155,10 +155,13 @@ func (t *translation) addFlag(f typedFlag) {
 		t.keep(f.name, f)
 	case equivalent != "" && slices.Contains(strings.Fields(foreignSwitches), f.longName()):
 		t.omit(f, "use "+equivalent+" with a value")
+	case equivalent != "" && !f.hasValue && findFlag(t.cmd, equivalent).NoOptDefVal == "": // as in helm list -a
+		t.omit(f, "there is no equivalent")
 	case equivalent != "":
 		t.answer(f.name, "use "+equivalent)
 		t.keep(equivalent, f)
-	case advice != "" && f.keepsDependents(): // the command would delete them
+	case advice != "" && f.keepsDependents(), // the command would delete them
+		f.failsOnChanges() && t.cmd.Flag("dry-run") != nil: // the command would succeed
 		t.omit(f, advice)
 		t.isUnclear = true
 	case advice != "":

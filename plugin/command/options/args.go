@@ -42,6 +42,9 @@ func NoArgs(cmd *cobra.Command, args []string) error {
 	if len(ways) > 0 {
 		advice = "use " + strings.Join(ways, ", or ")
 	}
+	if len(args) == 2 && cmd.Flag("against") != nil {
+		advice += ". To compare two files without a cluster, use -f NEW --against OLD"
+	}
 	return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: %s", args[0], advice))
 }
 

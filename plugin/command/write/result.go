@@ -34,7 +34,7 @@ func (d *display) execute(ctx context.Context, r run.Run) error {
 }
 
 func formatNext(result *run.Result, showsCauses bool) (lines []string) {
-	for _, command := range result.Next.Rollbacks {
+	for _, command := range slices.Concat(result.Next.Restarts, result.Next.Rollbacks) {
 		lines = append(lines, "Next: "+command)
 	}
 	label := "Logs"

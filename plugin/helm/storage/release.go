@@ -61,6 +61,16 @@ func (r Release) HasSucceeded() bool {
 	return r.Status == helm.Deployed || r.Status == "uninstalled"
 }
 
+// IsRollback reports whether helm rollback has made the revision.
+func (r Release) IsRollback() bool {
+	return r.Status == "pending-rollback" || strings.HasPrefix(r.Description, "Rollback ")
+}
+
+// WasUninstalled also holds after a new installation. The revision no longer says whether it had worked.
+func (r Release) WasUninstalled() bool {
+	return r.Status == "uninstalled" || r.Description == "superseded by new release"
+}
+
 // FindSecrets returns the values with secret names, and those of the Secrets among the objects and hooks.
 func FindSecrets(masker mask.Masker, releases ...Release) *mask.Secrets {
 	var values, bodies []map[string]any

@@ -51,6 +51,9 @@ type Result struct {
 	// Differences is nil if there is nothing to say.
 	Differences *facts.Differences
 	Repair      Repair
+	// Restart is the kubectl command that replaces a Pod which is older than its restored settings, or "". Unlike Repair,
+	// it is also set during a run.
+	Restart string
 	// HasAdmittedMemoryLimit is set if admission has added the memory limit of the container in trouble.
 	HasAdmittedMemoryLimit bool
 }
@@ -58,6 +61,8 @@ type Result struct {
 // item is an unmasked difference, apart from its path and its values.
 type item struct {
 	facts.Difference
+	// ref is only set for a created or deleted object.
+	ref object.Ref
 	// terms are masked words. A message that has one mentions the field.
 	terms      []string
 	isMetadata bool
@@ -80,7 +85,7 @@ type search struct {
 	lacksSiblings bool
 	// deployers are the managers that write the releases.
 	deployers sets.Set[string]
-	// restored has the keys of settings that were edited, and have their applied value again.
+	// restored has the keys of settings that have an earlier value again.
 	restored  []item
 	unchecked []string
 }
@@ -97,6 +102,7 @@ func (f Finder) Find(ctx context.Context, recorded *unstructured.Unstructured, c
 	items := slices.Concat(s.compareReleases(b), b.edits, s.compareSettings(ctx, b), s.compareObjects(ctx, b), s.comparePod(ctx))
 	result := Result{
 		Repair:                 s.chooseRepair(ctx, b, items),
+		Restart:                s.findRestart(),
 		HasAdmittedMemoryLimit: slices.ContainsFunc(items, s.isAdmittedMemoryLimit),
 	}
 	result.Repair.Cure.Advice = s.Masker.Scrub(result.Repair.Cure.Advice)

@@ -30,7 +30,7 @@ func (s *search) compareObjects(ctx context.Context, b baseline) (items []item) 
 		if s.hasFailed("objects of kind "+ref.Kind, err) {
 			continue
 		}
-		it := item{Difference: facts.Difference{Type: facts.InObject, Kind: ref.Kind, Name: ref.Name}}
+		it := item{Difference: facts.Difference{Type: facts.InObject, Kind: ref.Kind, Name: ref.Name}, ref: ref}
 		it = s.Past.attribute(it, func(r revision) any { return r.has(ref) })
 		i := slices.IndexFunc(all, func(u *unstructured.Unstructured) bool { return u.GetName() == ref.Name })
 		switch {

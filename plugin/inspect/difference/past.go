@@ -12,6 +12,8 @@ import (
 // Past has the revisions of a record whose objects have stayed in the cluster, the oldest first.
 type Past struct {
 	revisions []revision
+	// endsWithUndo is set if the last run has replaced values that no revision has: those of drift, or its own.
+	endsWithUndo bool
 	// err is the reason why earlier revisions are missing.
 	err error
 }
@@ -26,6 +28,7 @@ type revision struct {
 func NewPast(h *history.History) Past {
 	var p Past
 	for _, r := range h.Revisions {
+		p.endsWithUndo = r.Result == history.RolledBack || (len(r.Drift) > 0 && r.Result != history.Running)
 		if r.Result == history.RolledBack || r.Settings.IsRejected {
 			continue
 		}

@@ -8,13 +8,11 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -24,9 +22,9 @@ import (
 
 // Repair is a step that may end the trouble. It is zero if the times of the changes suggest none.
 type Repair struct {
-	// RollbackTo is the revision to return to. Prunes is set if the rollback should delete the newer objects.
+	// RollbackTo is the revision to return to. Created has the objects that the later releases have created.
 	RollbackTo int
-	Prunes     bool
+	Created    []object.Ref
 	// Cure is a step with kubectl.
 	Cure cause.Cure
 }
@@ -43,14 +41,14 @@ func (s *search) chooseRepair(ctx context.Context, b baseline, items []item) Rep
 	setting := findNewest(slices.Concat(items, s.restored), func(it item) bool { return it.Type == facts.InSetting })
 	other := findNewest(items, func(it item) bool { return it.Type == facts.InSetting || it.Type == facts.InObject })
 	switch {
-	case setting.Time.After(s.onset.Created) && !s.beganAfter(setting):
+	case s.hasMissed(setting):
 		return s.restart(setting)
 	case s.hasOlderTrouble(b.lastWrite), s.mayHaveOlderFailedJob(ctx, latest(b.lastWrite, other.Time)):
 		return Repair{}
 	case b.failsSinceWrite && !b.isEdited:
 		return s.undoRelease(b, items)
 	case b.failsSinceWrite && b.isUndoable:
-		return s.undoTemplateEdit()
+		return s.undoTemplateEdit(ctx, b)
 	case !s.beganAfter(other):
 		return Repair{}
 	case other.Revision > 0:
@@ -127,26 +125,37 @@ func (s *search) supportsRollout() bool {
 	return kinds.FindWorkload(s.ref.GroupKind()).RollsOut && kinds.IsBuiltIn(s.ref.Group) && len(s.workload.GetOwnerReferences()) == 0
 }
 
-func (s *search) undoTemplateEdit() Repair {
-	const advice = "undo the edit"
-	if s.supportsRollout() {
-		return newRepair(advice, "rollout undo", s.ref)
+// findRestart returns the command that replaces a Pod which is older than its restored settings or template, or "".
+func (s *search) findRestart() string {
+	if s.trouble.NeedsDeletion && s.Past.current().RollbackTo > 0 {
+		return newRepair("", "delete", object.RefOf(s.trouble.Pod.Object)).Cure.Command
 	}
-	return newRepair(advice, "edit", s.ref)
+	setting := findNewest(s.restored, func(item) bool { return true })
+	if s.trouble.Pod.Unstructured == nil || s.lacksSiblings || !s.hasMissed(setting) {
+		return ""
+	}
+	return s.restart(setting).Cure.Command
 }
 
-// undoRelease only prunes if all newer objects are among the differences, and none may hold data.
+// hasMissed reports whether the Pod is older than a change of its settings, and didn't begin to fail with it.
+func (s *search) hasMissed(setting item) bool {
+	return setting.Time.After(s.onset.Created) && !s.beganAfter(setting)
+}
+
 func (s *search) undoRelease(b baseline, items []item) Repair {
 	if !b.ready.IsGood() || !slices.ContainsFunc(items, func(it item) bool { return it.Revision > 0 }) {
 		return Repair{}
 	}
-	newer := sets.KeySet(s.Past.current().entries).Difference(sets.KeySet(b.ready.entries)).UnsortedList()
-	created := slice.Filter(items, func(it item) bool { return it.Action == facts.Created })
-	holdsData := slices.ContainsFunc(newer, func(ref object.Ref) bool { return deletion.MayHoldData(ref) || ref.GroupKind() == kinds.Secret })
-	return Repair{RollbackTo: b.ready.Number, Prunes: len(newer) > 0 && len(created) == len(newer) && !holdsData}
+	repair := Repair{RollbackTo: b.ready.Number}
+	for _, it := range items {
+		if it.Action == facts.Created {
+			repair.Created = append(repair.Created, it.ref)
+		}
+	}
+	return repair
 }
 
-func newRepair(advice, verb string, ref object.Ref) Repair {
+func newRepair(advice, verb string, ref object.Ref, flags ...string) Repair {
 	command := shell.NewCommand("kubectl "+verb, strings.ToLower(ref.Kind)+"/"+ref.Name, "-n", ref.Namespace)
-	return Repair{Cure: cause.Cure{Advice: advice, Command: command.String()}}
+	return Repair{Cure: cause.Cure{Advice: advice, Command: append(command, flags...).String()}}
 }

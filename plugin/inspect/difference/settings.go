@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -27,7 +29,7 @@ func (s *search) compareSettings(ctx context.Context, b baseline) (items []item)
 		if s.hasFailed(ref.Brief(), err) {
 			continue
 		}
-		for _, it := range slices.Concat(s.listReleasedKeys(b, ref), s.listEditedKeys(b, ref, live)) {
+		for _, it := range slices.Concat(s.listReleasedKeys(b, ref), s.listEditedKeys(b, ref, live), s.listRestoredKeys(b, ref, live)) {
 			readsKey := func(l links.Link) bool {
 				return l.Target == ref && (len(l.Keys) == 0 || slices.Contains(l.Keys, it.Keys[0]))
 			}
@@ -111,6 +113,36 @@ func (s *search) listEditedKeys(b baseline, ref object.Ref, live map[string]any)
 		case found[0].time.After(b.since):
 			it.Action = facts.Written
 			items = append(items, it.withAuthor(found[0]))
+		}
+	}
+	return items
+}
+
+// listRestoredKeys returns the keys that a run has returned to their state in the baseline, or has rolled back.
+func (s *search) listRestoredKeys(b baseline, ref object.Ref, live map[string]any) (items []item) {
+	if s.Past.current().body(ref) == nil {
+		return nil
+	}
+	data := map[int]map[string]any{}
+	keys := sets.New[string]()
+	for _, r := range s.Past.revisions {
+		data[r.Number] = readData(r.body(ref))
+		maps.Copy(keys, sets.KeySet(data[r.Number]))
+	}
+	owners := s.readAuthors(live)
+	for _, key := range sets.List(keys) {
+		read := func(r revision) any { return data[r.Number][key] }
+		changed := s.Past.at(s.Past.findChange(read))
+		isAsInBaseline := b.ready.has(ref) && b.ready.Number < changed.Number && object.Equal(read(b.ready), read(changed))
+		it := s.Past.attribute(newKeyItem(ref, key, facts.Written), read)
+		it.isRestored = isAsInBaseline || changed.RollbackTo > 0
+		deployers := slice.Filter(owners.find(fields.Path([]string{"data", key})), s.isDeployer)
+		if s.Past.endsWithUndo && len(deployers) > 0 {
+			it.isRestored = true
+			it.Time = deployers[0].time
+		}
+		if it.isRestored {
+			items = append(items, it)
 		}
 	}
 	return items

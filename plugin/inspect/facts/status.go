@@ -64,6 +64,17 @@ type Remedies struct {
 	ForAdded string
 	// ForRun follows a run that didn't succeed. It may be empty.
 	ForRun string
+	// RollbackTo is the revision that ForRun restores, or 0. RollbackLead is the text before that command.
+	RollbackTo   int
+	RollbackLead string
+}
+
+// PreferRollback replaces the rollback of ForRun if the Pods show that only an earlier revision has worked.
+func (r *Remedies) PreferRollback(revision int, command string) {
+	if command != "" && revision < r.RollbackTo {
+		r.RollbackTo = revision
+		r.ForRun = r.RollbackLead + command
+	}
 }
 
 // ObjectStatus is the status of one recorded object.

@@ -21,6 +21,8 @@ type builtRecord struct {
 	// release is nil if the release isn't installed. lastGood is the last revision that succeeded, or 0.
 	release  *facts.HelmRelease
 	lastGood int
+	// doubt is the result of findDoubt.
+	doubt string
 }
 
 // buildRecord converts the revisions of a release that may be live.
@@ -52,7 +54,8 @@ func (s *Source) buildRecord(ctx context.Context, headers []storage.Header) (bui
 		Namespace:   releases[0].Namespace,
 		Controller:  releases[0].Controller.String(),
 	}
-	return builtRecord{record: newRecord(newest, releases[0], entries), secrets: secrets, release: release, lastGood: lastGood}, nil
+	rec := newRecord(newest, releases[0], entries)
+	return builtRecord{record: rec, secrets: secrets, release: release, lastGood: lastGood, doubt: findDoubt(releases)}, nil
 }
 
 // readUnsettled returns the last good revision and the later ones, the newest first. lastGood is 0 if there is none.

@@ -2,12 +2,15 @@ package helmrecords
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
@@ -24,27 +27,50 @@ func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 		return remedies
 	}
 	good := built.lastGood
-	if good == 0 {
+	if good == 0 && built.doubt == "" {
 		remedies.ForRun = "No revision has succeeded. Helm's report: " + s.newCommand("status", rec).String()
 		return remedies
 	}
-	rollback := s.newCommand("rollback", rec, strconv.Itoa(good))
+	if built.doubt != "" {
+		remedies.ForRun = built.doubt + ". Its revisions: " + s.newCommand("history", rec).String()
+		return remedies
+	}
+	rollback := s.newCommand("rollback", rec, strconv.Itoa(good)).String()
 	remedies.ForMissing = fmt.Sprintf("apply revision %d again: %s", good, rollback)
-	switch rec.LastRun.Result {
-	case state.ResultRunning:
-		remedies.ForRun = "If Helm no longer runs: " + rollback.String()
-	case state.ResultFailed:
-		remedies.ForRun = "To roll back: " + rollback.String()
+	leads := map[string]string{state.ResultRunning: "If Helm no longer runs: ", state.ResultFailed: "To roll back: "}
+	if lead := leads[rec.LastRun.Result]; lead != "" {
+		remedies.ForRun = lead + rollback
+		remedies.RollbackTo = good
+		remedies.RollbackLead = lead
 	}
 	return remedies
 }
 
-// SuggestRollback returns Helm's command, which always deletes newer objects.
-func (s *Source) SuggestRollback(rec *state.Record, revision int, _ bool) string {
-	if release := s.DescribeRelease(rec.Address()); release != nil && release.Controller != "" {
-		return fmt.Sprintf("return to revision %d through the release's owner, %s", revision, release.Controller)
+// findDoubt says why the last revision that has succeeded is no sure way back, or returns "". releases has that
+// revision and the later ones, the newest first.
+func findDoubt(releases []storage.Release) string {
+	last := len(releases) - 1
+	switch {
+	case releases[0].Status == "uninstalling":
+		return "Helm is uninstalling the release, or was stopped during that"
+	case slices.ContainsFunc(releases[:last], storage.Release.IsRollback):
+		return fmt.Sprintf("A rollback hasn't finished, so revision %d may be broken too", releases[last].Revision)
+	case releases[last].WasUninstalled():
+		return "No revision has succeeded since the release was uninstalled"
 	}
-	return s.newCommand("rollback", rec, strconv.Itoa(revision)).String()
+	return ""
+}
+
+// SuggestRollback returns Helm's command, which always deletes newer objects.
+func (s *Source) SuggestRollback(_ context.Context, rec *state.Record, revision int, _ []object.Ref) (string, error) {
+	built := s.returned[rec.Address()]
+	switch {
+	case built.doubt != "" && revision >= built.lastGood:
+		return "", nil
+	case built.release != nil && built.release.Controller != "":
+		return fmt.Sprintf("return to revision %d through the release's owner, %s", revision, built.release.Controller), nil
+	}
+	return s.newCommand("rollback", rec, strconv.Itoa(revision)).String(), nil
 }
 
 func (s *Source) newCommand(verb string, rec *state.Record, arguments ...string) shell.Command {

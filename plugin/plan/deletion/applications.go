@@ -62,7 +62,7 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 	default:
 		o.Preview.Err = err
 		if needsFlag && !returnsToInstalled(o.Live, desired) {
-			c.hold(o, fmt.Errorf("%w; --prune-protected skips this check", err))
+			c.hold(o, fmt.Errorf("%w; run the command again when that is repaired. --prune-protected skips this check, and may delete the Application's PVCs", err))
 		}
 	}
 }

@@ -147,8 +147,16 @@ func describeUntracked(count int, complete bool) string {
 func checkCascades(_ context.Context, c *check) {
 	for o, found := range c.censuses {
 		text := found.describeProtected(len(c.plan.Omitted) > 0)
-		if text != "" {
-			refuseOrNote(o, text, c.Policy.PruneDependents, plan.PruneDependents)
+		isAllowed := c.Policy.PruneDependents
+		isNeeded := len(found.desired) > 0 && prune.IsProtected(o.Ref)
+		switch {
+		case text == "":
+		case isNeeded && (!isAllowed || o.Op == plan.OpRefuse): // the flags would delete the application, so none is named
+			o.SetOp(plan.OpRefuse, text)
+		case !isAllowed && o.Op == plan.OpRefuse:
+			o.Reason += "\n" + describeRemedy(text, plan.PruneDependents)
+		default:
+			refuseOrNote(o, text, isAllowed, plan.PruneDependents)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Policy has the user's choices about deletions.
@@ -45,6 +46,8 @@ type Gate struct {
 	PreviewClaims PreviewClaims
 	// FindHolder returns the manifest outside the run whose record lists an object, or "".
 	FindHolder func(ctx context.Context, ref object.Ref) (string, error)
+	// NewForgetCommand returns the command that keeps an object, and takes it out of its record. It may be nil.
+	NewForgetCommand func(manifest string, ref object.Ref) shell.Command
 	// FieldManager is the manager of the run's applies.
 	FieldManager string
 	// IsByHand reports whether a field manager is a person's tool.
@@ -97,9 +100,11 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			describeCascades,
 			checkClaims,   // refused: it takes claims along
 			checkCascades, // refused: it takes objects along that must stay
-			keepUsed,      // left over: others still need it. It comes last, since refused users stay
+			keepUsed,      // left over: others still need it. It follows the refusals, since refused users stay
+			markFinalized, // a CRD goes before the controller of its objects
 		)
 	}
+	steps = append(steps, adviseKeeping)
 	for _, step := range steps {
 		step(ctx, c)
 		settle(c, nil)
@@ -134,7 +139,11 @@ func refuseOrNote(o *plan.Object, text string, allowed bool, flag plan.Remedy) {
 		o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))
 		return
 	}
-	o.RefuseUnless(flag, text+"; allow it with "+string(flag))
+	o.RefuseUnless(flag, describeRemedy(text, flag))
+}
+
+func describeRemedy(loss string, flag plan.Remedy) string {
+	return loss + "; allow it with " + string(flag)
 }
 
 // isCustom reports whether an operator may create other objects for an object.

@@ -222,7 +222,7 @@ func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 		"": func(w *world) (*plan.Object, []*plan.Object) {
 			return w.add("ConfigMap/a", ""), []*plan.Object{write(w.add("ConfigMap/b", "", "ConfigMap/a", "ConfigMap/stays"), plan.OpNone)}
 		},
-		"deleting it also deletes ConfigMap x/c, which the files still contain" + flag: func(w *world) (*plan.Object, []*plan.Object) {
+		"deleting it also deletes ConfigMap x/c, which the files still contain": func(w *world) (*plan.Object, []*plan.Object) {
 			return w.add("Namespace/x", ""), []*plan.Object{write(w.add("ConfigMap/c", ""), plan.OpNone)}
 		},
 		"deleting it also deletes Database.db.example x/theirs of manifest shop" + flag: func(w *world) (*plan.Object, []*plan.Object) {

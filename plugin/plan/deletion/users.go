@@ -157,7 +157,7 @@ func (u *usage) describeWithRemedy() string {
 	if u == nil || u.used == u.deleted {
 		return u.describe()
 	}
-	return u.describe() + "; allow it with " + string(plan.PruneDependents)
+	return describeRemedy(u.describe(), plan.PruneDependents)
 }
 
 func describeUsers(users []object.Ref) string {

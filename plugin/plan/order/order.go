@@ -100,8 +100,8 @@ type Object struct {
 	Handover          plan.Handover
 	// FollowsDryRuns is set for the settings of a workload whose dry run is repeated.
 	FollowsDryRuns bool
-	// BlocksNothing is that of plan.Object.
-	BlocksNothing bool
+	// BlocksNothing and HasFinalizedObjects are those of plan.Object.
+	BlocksNothing, HasFinalizedObjects bool
 }
 
 // isDeletedLast reports whether the run deletes an object after all writes.
@@ -177,9 +177,10 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 	deletionsLast(g, stay, leave)
 	afterRivals(g, stay)
 	addChangeOrder(g, asked)
+	afterFinalizers(leave)
 	afterNewAddresses(stay)
 	addDryRuns(g, stay)
-	if slices.ContainsFunc(objects, hasWaits) && !g.isAcyclic() {
+	if (slices.ContainsFunc(objects, hasWaits) || slices.ContainsFunc(objects, needsController)) && !g.isAcyclic() {
 		g.breakCycles()
 	}
 	g.stopRivalsLate()

@@ -14,15 +14,16 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 	in := make([]*Object, len(objects))
 	for i, o := range objects {
 		in[i] = &Object{
-			Ref:                o.Ref,
-			Manifest:           o.Manifest,
-			Body:               o.Desired.Body,
-			IsRemovedFromFiles: o.IsRemovedFromFiles(),
-			Deleted:            o.Op == plan.OpDelete && !o.Finished,
-			IsInOtherManifest:  o.IsInOtherManifest,
-			Handover:           o.Handover,
-			FollowsDryRuns:     settings[o] != nil,
-			BlocksNothing:      o.BlocksNothing,
+			Ref:                 o.Ref,
+			Manifest:            o.Manifest,
+			Body:                o.Desired.Body,
+			IsRemovedFromFiles:  o.IsRemovedFromFiles(),
+			Deleted:             o.Op == plan.OpDelete && !o.Finished,
+			IsInOtherManifest:   o.IsInOtherManifest,
+			Handover:            o.Handover,
+			FollowsDryRuns:      settings[o] != nil,
+			HasFinalizedObjects: o.HasFinalizedObjects,
+			BlocksNothing:       o.BlocksNothing,
 		}
 		if o.IsRemovedFromFiles() {
 			in[i].Body = o.Live

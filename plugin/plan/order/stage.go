@@ -87,7 +87,7 @@ func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 	s.addGates(stages)
 	s.early = s.linkDryRuns()
 	for i, o := range g.objects {
-		if !o.Deleted && !o.givesToOtherManifest() {
+		if !o.IsRemovedFromFiles && !o.givesToOtherManifest() {
 			s.linkObject(i, o)
 		}
 	}

@@ -105,9 +105,11 @@ func (s *stager) addTests(name string) {
 		s.link(group, behind, "all manifests")
 	}
 	for i, o := range s.graph.objects {
-		if o.isDeletedLast() && name == GateTests {
+		switch {
+		case o.isDeletedLast() && name == GateTests:
 			s.link(i, group, "deletions come after the tests")
-		} else {
+		case o.IsRemovedFromFiles && !o.Deleted && name == GateTests: // a refused deletion may wait for others
+		default:
 			s.link(group, i, "the tests come after it")
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
@@ -32,6 +34,7 @@ func blockRejected(ctx context.Context, s *subject) error {
 	case err == nil:
 	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, s, err):
 		s.SetOp(plan.OpBlocked, describeRefusal(s, err))
+		s.AwaitsBinding = awaitsBinding(s, apierror.Causes(err))
 		if isRuleDropped(s, err) {
 			s.refusalErr = err
 		}
@@ -47,6 +50,15 @@ func blockRejected(ctx context.Context, s *subject) error {
 		s.Rejection = classifyRejection(s.Err, err)
 	}
 	return nil
+}
+
+// awaitsBinding reports whether a pending PVC only differs in the fields that a bound one may change.
+func awaitsBinding(s *subject, causes []metav1.StatusCause) bool {
+	isLasting := func(d plan.Difference) bool {
+		return d.Under("spec") && !isExempt(strings.TrimPrefix(d.Path, "."), causes)
+	}
+	isPending := s.Ref.GroupKind() == kinds.PersistentVolumeClaim && fields.TextAt(s.Live, "status", "phase") == "Pending"
+	return isPending && len(causes) == 1 && !slices.ContainsFunc(s.Differences, isLasting)
 }
 
 // classifyRejection takes the error of the planned object, and the server's answer behind it.

@@ -68,6 +68,8 @@ type Planner struct {
 	ExplainUnprunable func(context.Context, object.Ref) (string, error)
 	// PreviewClaims is that of deletion.Gate.
 	PreviewClaims deletion.PreviewClaims
+	// NewForgetCommand is that of deletion.Gate.
+	NewForgetCommand func(manifest string, ref object.Ref) shell.Command
 	// NewMoveCommand returns the command that moves a manifest's record from the default namespace. It may be nil.
 	NewMoveCommand func(manifest string) shell.Command
 }

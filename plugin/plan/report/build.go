@@ -141,6 +141,7 @@ func (b builder) object(o *plan.Object) Object {
 	setLabels(&out, o, masker)
 	if o.Op.IsRefusal() {
 		out.Reason = o.DescribeRefusal()
+		out.AwaitsBinding = o.AwaitsBinding
 		out.HasOnlyConflicts = o.Reason == "" && o.Err == nil
 	}
 	if o.Err != nil {

@@ -82,6 +82,8 @@ type Object struct {
 	Untracked bool `json:"untracked,omitempty"`
 	// HasOnlyConflicts is set if Reason only lists the conflicts among Differences.
 	HasOnlyConflicts bool `json:"-"`
+	// AwaitsBinding is that of plan.Object.
+	AwaitsBinding bool `json:"-"`
 	// Unverified explains why no dry-run confirmed the verdict.
 	Unverified string `json:"unverified,omitempty"`
 	// Reason explains why an object is refused, blocked or failed.

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // writeAndWait writes the object and waits until it is done.
@@ -119,6 +120,8 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 		return errors.Join(context.Cause(ctx), errors.New(o.Reason))
 	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted, o.Outcome == apply.OutcomeKept:
 		return nil
+	case errors.Is(o.Err, wait.ErrUnknown):
+		return unknownError(o.Reason)
 	default:
 		return &host.RepeatError{
 			Err:   errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")),
@@ -127,6 +130,12 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 		}
 	}
 }
+
+// unknownError is the masked reason why the result of a hook is unknown.
+type unknownError string
+
+func (e unknownError) Error() string { return string(e) }
+func (unknownError) Unwrap() error   { return wait.ErrUnknown }
 
 // unrecorded is a session that only watches the lock: records don't list hooks.
 type unrecorded struct{ apply.Lock }

@@ -7,6 +7,7 @@
 //
 //	revisions ─ Timeline.ListDestinations, FindRevision ─► Destination    timeline.go, destination.go
 //	Histories ─ NewSeries ─► Series: revisions before failed runs, Advice runs.go, series.go, series_advice.go
+//	the same for a failed run and for status: ReadSeries, Formatter       adviser.go
 //	those of several manifests ─ Join ─► Destination                      join.go
 //	FailedRun ─ FindStart, Start.NewDestination ─► Destination            start.go, taken_over.go, interrupted.go
 //

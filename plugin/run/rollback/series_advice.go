@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -28,7 +29,19 @@ type Advice struct {
 // Advise returns the advice for a failed run. involved are the manifests that it has written or waited for. order has
 // the manifests that the advice names first. canJoin reports whether one command line can select several manifests.
 func (s *Series) Advise(involved, order []string, canJoin func(manifests []string) bool) Advice {
-	var advice Advice
+	return s.AdviseFor(Trouble{}, involved, order, canJoin)
+}
+
+// Trouble is what status knows about a failing workload.
+type Trouble struct {
+	// LastReady leads to the last revision in which the workload was ready. The history may count later ones as good.
+	LastReady Step
+	// Created has the objects that the live cluster shows to be newer than that revision.
+	Created []object.Ref
+}
+
+// AdviseFor is Advise that also undoes the releases behind a trouble, even if their runs have succeeded.
+func (s *Series) AdviseFor(t Trouble, involved, order []string, canJoin func(manifests []string) bool) Advice {
 	var steps []Step
 	var staying []object.Ref
 	others := sets.List(sets.KeySet(s.revisions).Delete(order...))
@@ -46,13 +59,33 @@ func (s *Series) Advise(involved, order []string, canJoin func(manifests []strin
 			steps = append(steps, Step{Manifest: name, To: start})
 		}
 	}
+	created := s.listNew()
+	commands := s.listCommands(steps, canJoin)
+	if len(steps) == 1 && t.LastReady.Manifest != "" { // status prints no note that names the revision
+		commands = listSeparateCommands(steps)
+	}
+	if t.needsOwnStep(steps) {
+		steps = slice.Reject(steps, func(step Step) bool { return step.Manifest == t.LastReady.Manifest })
+		steps = append(steps, t.LastReady)
+		created.Insert(t.Created...)
+		commands = listSeparateCommands(steps)
+	}
+	return s.completeAdvice(Advice{Commands: commands}, steps, created, staying)
+}
+
+func (t Trouble) needsOwnStep(steps []Step) bool {
+	goesFarEnough := func(s Step) bool { return s.Manifest == t.LastReady.Manifest && s.To.Number <= t.LastReady.To.Number }
+	return t.LastReady.Manifest != "" && !slices.ContainsFunc(steps, goesFarEnough)
+}
+
+// completeAdvice adds the notes. It adds --prune if the undone runs have created all newer objects, and none may hold data.
+func (s *Series) completeAdvice(advice Advice, steps []Step, created sets.Set[object.Ref], staying []object.Ref) Advice {
 	if len(steps) == 0 {
 		return Advice{}
 	}
-	advice.Commands = s.listCommands(steps, canJoin)
 	advice.Notes = []string{describeStarts(steps)}
 	added := s.listAdded(steps)
-	if len(added) > 0 && s.listNew().HasAll(added...) && !slices.ContainsFunc(added, mayHoldData) {
+	if len(added) > 0 && created.HasAll(added...) && !slices.ContainsFunc(added, mayHoldData) {
 		for i, c := range advice.Commands {
 			advice.Commands[i].Flags = append(c.Flags, string(plan.Prune))
 		}
@@ -69,17 +102,22 @@ func (s *Series) Advise(involved, order []string, canJoin func(manifests []strin
 // listCommands names the revisions, unless a rollback without --to takes the same steps.
 func (s *Series) listCommands(steps []Step, canJoin func([]string) bool) []Command {
 	var names []string
-	var separate []Command
 	for _, step := range steps {
 		names = append(names, step.Manifest)
-		separate = append(separate, step.newCommand())
 	}
 	isSingleDefault := len(steps) == 1 && s.isDefault(steps[0])
 	isWholeSeries := len(steps) > 1 && s.HasFailedIn(names) && canJoin(names)
 	if isSingleDefault || isWholeSeries {
 		return []Command{{Manifests: names}}
 	}
-	return separate
+	return listSeparateCommands(steps)
+}
+
+func listSeparateCommands(steps []Step) (commands []Command) {
+	for _, step := range steps {
+		commands = append(commands, step.newCommand())
+	}
+	return commands
 }
 
 func (s Step) newCommand() Command {

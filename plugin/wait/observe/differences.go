@@ -12,15 +12,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
-// DifferenceFinder compares a failed workload with the time when it was ready. It runs outside the loop, and may return nil.
-type DifferenceFinder func(context.Context, cause.Finder, *plan.Object, *unstructured.Unstructured, cause.Cause) *facts.Differences
+// DifferenceFinder compares a failed workload with the time when it was ready. It runs outside the loop. Its results
+// are those of wait.Report, and may be empty.
+type DifferenceFinder func(
+	context.Context, cause.Finder, *plan.Object, *unstructured.Unstructured, cause.Cause,
+) (_ *facts.Differences, restart string)
 
 // explain leaves out the differences of a deletion, and of an object that isn't in the plan.
 func (o *Observer) explain(r wait.Explain, c cause.Cause) wait.Explained {
 	explained := wait.Explained{ID: r.ID, Cause: c}
 	isPlanned := int(r.ID) < len(o.Plan.Objects)
 	if o.FindDifferences != nil && isPlanned && c.IsAboutWorkload() && r.Live.GetDeletionTimestamp() == nil {
-		explained.Differences = o.FindDifferences(o.ctx, o.newFinder(pods.NewReader(o.Client)), o.Plan.Objects[r.ID], r.Live, c)
+		causes := o.newFinder(pods.NewReader(o.Client))
+		explained.Differences, explained.Restart = o.FindDifferences(o.ctx, causes, o.Plan.Objects[r.ID], r.Live, c)
 	}
 	return explained
 }

@@ -27,8 +27,6 @@ const (
 	unseenAfter = 3 * time.Second
 	// pollEvery is the time between two reads for a user who may not watch.
 	pollEvery = 2 * time.Second
-	// maxDenials is how often the server may refuse to show an object before it fails.
-	maxDenials = 2
 )
 
 // tracker follows the objects that the run waits for. It has one watch for each kind and namespace,
@@ -122,8 +120,8 @@ func (t *tracker) newSelector(o *plan.Object) string {
 type tracked struct {
 	wait.Watch
 	isPending bool
-	// denials counts how often the server has refused to show the object.
-	denials int
+	// isRetrying is set from a failed read or watch until the next read has its result.
+	isRetrying bool
 }
 
 func (n *tracked) name() types.NamespacedName {
@@ -242,14 +240,20 @@ func (t *tracker) readByID(id wait.ID) {
 }
 
 // readNow reads one object without waiting for the watch.
-func (t *tracker) readNow(n *tracked) { go t.readAndPost(n, n.Planned) }
+func (t *tracker) readNow(n *tracked) { go t.readAndPost(n, n.Planned, func() {}) }
 
-// readAndPost reads an object outside the loop and posts the result.
-func (t *tracker) readAndPost(n *tracked, planned *plan.Object) {
+// readAndPost reads an object outside the loop and posts the result. The loop calls arrived first.
+func (t *tracker) readAndPost(n *tracked, planned *plan.Object, arrived func()) {
 	o := t.observer
-	u, err := o.Client.Get(o.ctx, planned.Mapping, planned.Ref.Namespace, planned.Ref.Name)
+	ctx := cluster.ObserveRetries(o.ctx, func(err error) {
+		o.Loop.Post(func() { o.Send(wait.Unreadable{ID: n.ID, Err: err}) })
+	})
+	u, err := o.Client.Get(ctx, planned.Mapping, planned.Ref.Namespace, planned.Ref.Name)
 	isMissing := o.IsMissing(o.ctx, planned, err)
-	o.Loop.Post(func() { t.handleAnswer(n, u, err, isMissing) })
+	o.Loop.Post(func() {
+		arrived()
+		t.handleAnswer(n, u, err, isMissing)
+	})
 }
 
 func (t *tracker) handleAnswer(n *tracked, u *unstructured.Unstructured, err error, isMissing bool) {
@@ -258,35 +262,32 @@ func (t *tracker) handleAnswer(n *tracked, u *unstructured.Unstructured, err err
 		t.observer.Send(wait.Seen{ID: n.ID, Live: u})
 	case isMissing:
 		t.observer.Send(wait.Missing{ID: n.ID})
-	case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-		t.handleForbiddenRead(n, err)
+	default:
+		isDenied := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
+		t.observer.Send(wait.Unreadable{ID: n.ID, Err: err, IsDenied: isDenied})
+		t.retry(n, unseenAfter)
 	}
 }
 
-// handleForbiddenRead handles an object that the user may not read. The second denial fails the object, since a
-// timeout would hide the reason. The first denial may be caused by a renewal of the credentials.
-func (t *tracker) handleForbiddenRead(n *tracked, err error) {
-	if !n.isPending {
+// retry reads an object after a pause. An object has at most one such read at a time.
+func (t *tracker) retry(n *tracked, pause time.Duration) {
+	if n.isRetrying {
 		return
 	}
-	n.denials++
-	if n.denials < maxDenials {
-		t.observer.Loop.Schedule(unseenAfter, func() {
-			if n.isPending {
-				t.readNow(n)
-			}
-		})
-		return
-	}
-	t.observer.Send(wait.Unreadable{ID: n.ID, Err: err})
+	n.isRetrying = true
+	t.observer.Loop.Schedule(pause, func() {
+		if !n.isPending {
+			n.isRetrying = false
+			return
+		}
+		go t.readAndPost(n, n.Planned, func() { n.isRetrying = false })
+	})
 }
 
-// readAll reads every pending object of a scope whose watch is refused.
+// readAll reads every pending object of a scope whose watch has failed.
 func (t *tracker) readAll(s *scope) {
 	for _, n := range s.pending {
-		if n.denials == 0 {
-			t.readNow(n)
-		}
+		t.retry(n, time.Second)
 	}
 }
 
@@ -314,7 +315,7 @@ func (t *tracker) poll(s *scope) {
 	loop := t.observer.Loop
 	go func() {
 		for n, planned := range pending {
-			t.readAndPost(n, planned)
+			t.readAndPost(n, planned, func() {})
 		}
 		loop.Post(func() {
 			if len(s.pending) > 0 || t.expected[s.key.resource] > 0 {
@@ -336,14 +337,15 @@ func (t *tracker) open(s *scope) {
 // follow posts the watch events of a scope to the loop until ctx ends.
 func (t *tracker) follow(ctx context.Context, s *scope, m cluster.Mapping, key scopeKey) {
 	options := cluster.ListOptions{Namespace: key.namespace, LabelSelector: key.selector}
+	readInstead := func(error) { t.observer.Loop.Post(func() { t.readAll(s) }) }
+	ctx = cluster.ObserveRetries(ctx, readInstead)
 	for change, err := range cluster.Rewatch(ctx, t.observer.Client, t.observer.Clock, m, options) {
 		switch {
 		case apierrors.IsForbidden(err), apierrors.IsMethodNotSupported(err):
 			t.observer.Loop.Post(func() { t.handleForbiddenWatch(s) })
 			return
-		case apierrors.IsUnauthorized(err):
-			t.observer.Loop.Post(func() { t.readAll(s) })
 		case err != nil: // Rewatch retries
+			readInstead(err)
 		case change.Type == cluster.Restarted:
 			t.observer.Loop.Post(func() { t.handleRestart(s) })
 		default:

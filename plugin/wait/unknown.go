@@ -1,0 +1,75 @@
+package wait
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	// maxDenialTime gives the user time to log in again. After that, a wait until the timeout would hide the reason.
+	maxDenialTime = 45 * time.Second
+	// maxOutsideDenialTime is for a workload outside the plan, for which the user may simply lack the permission.
+	maxOutsideDenialTime = 3 * time.Second
+	// maxSightAge is longer than the time after which a silent watch starts again, and repeats its objects.
+	maxSightAge = 15 * time.Second
+)
+
+// ErrUnknown is part of Report.Err if a wait has ended while its object couldn't be read.
+var ErrUnknown = errors.New("the result is unknown")
+
+var errNoAnswer = errors.New("the server doesn't answer")
+
+// sight says whether the last state of a subject is current.
+type sight struct {
+	seenAt time.Time
+	// err is nil unless the last read has failed. deniedSince is zero unless the server has refused one since seenAt.
+	err         error
+	deniedSince time.Time
+	// awaitsLastRead is set while the read before the time limit has no answer.
+	awaitsLastRead bool
+}
+
+// findError returns the reason why the state is unknown, or nil.
+func (s sight) findError(now time.Time) error {
+	if s.err == nil && s.awaitsLastRead && now.Sub(s.seenAt) > maxSightAge {
+		return errNoAnswer
+	}
+	return s.err
+}
+
+func (s *subject) describeFailedRead(err error) string {
+	return "can't read the object while waiting: " + s.config.DescribeError(s.Planned, err)
+}
+
+func (t *step) noteRead(s *subject) {
+	wasUnknown := s.sight.err != nil
+	s.sight = sight{seenAt: t.now}
+	if wasUnknown {
+		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
+	}
+}
+
+func (t *step) noteFailedRead(s *subject, read Unreadable) {
+	wasKnown := s.sight.err == nil
+	s.sight.err = read.Err
+	if wasKnown {
+		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
+	}
+	if !read.IsDenied {
+		return
+	}
+	s.sight.deniedSince = cmp.Or(s.sight.deniedSince, t.now)
+	denied := t.since(s.sight.deniedSince)
+	if denied >= maxDenialTime || (s.IsOutside && denied >= maxOutsideDenialTime) {
+		t.failUnseen(s, s.describe(), errors.Join(ErrUnknown, read.Err))
+	}
+}
+
+// failUnknown ends a wait whose time is up while its object can't be read. It looks for no cause.
+func (t *step) failUnknown(s *subject, readErr error) {
+	reason := fmt.Sprintf("%v after %s: %s", ErrUnknown, t.since(s.begun).Round(time.Second), s.describeFailedRead(readErr))
+	t.report(s, Report{Type: Failing})
+	t.end(s, Report{Type: Failed, Reason: reason, Err: errors.Join(ErrUnknown, readErr)})
+}
