@@ -137,7 +137,7 @@ stage_race() {
 		return 1
 	}
 	start_cluster "$chosen"
-	packages=${PACKAGES:-$(find_packages '^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc|cluster\.(Together|ForEach|TryEach|ReadAhead)|"sync(/atomic)?"')}
+	packages=${PACKAGES:-$(find_packages '^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc|cluster\.(Together|ForEach|TryEach|ReadAhead|Start|MapBounded|RunUntilError)|"sync(/atomic)?"')}
 	# shellcheck disable=SC2086 # each word is a package
 	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" $packages
 }
