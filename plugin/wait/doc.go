@@ -25,7 +25,7 @@
 //	judge.go, reload.go        the verdict on one state of an object
 //	first_answer.go            the longer wait for a known operator
 //	unknown.go                 a subject that can't be read
-//	containers.go  the history of each container
+//	containers.go              the history of each container
 //	pods.go, stuck.go          what the Pods of a waiting subject show
 //
 // # Invariants

@@ -9,7 +9,7 @@
 //	users.go, pods.go      it stays if others need it, or need an object that goes with it
 //	finalizers.go          a CRD whose objects still need their controller
 //	advice.go              the command that keeps a refused object
-//	unknown.go  what happens if one of these can't read something
+//	unknown.go             what happens if one of these can't read something
 //
 // replace.go keeps the claims of a replaced StatefulSet, and applications.go finds the claims that a changed
 // Application loses. [Gate.Check] runs the steps, and [Gate.CheckHook] those for a hook. [Recheck] looks at the Pods
