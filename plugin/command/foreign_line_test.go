@@ -114,10 +114,11 @@ func TestSecretsOfOneLineShareNoVariable(t *testing.T) {
 
 func TestHabitsThatWaitOrCompareKeepTheirExitCodes(t *testing.T) {
 	for line, want := range map[string]string{
-		"rollout status deployment/web":      "status --watch --exit-code --timeout",
-		"wait --for=condition=Ready pod/web": "status --watch --exit-code --timeout",
-		"diff upgrade web ./chart":           "exits with 1 for differences",
-		"diff old.yaml new.yaml":             "--against",
+		"rollout status deployment/web":                "status --watch --exit-code --timeout",
+		"wait --for=condition=Ready pod/web":           "status --watch --exit-code --timeout",
+		"diff upgrade web ./chart":                     "exits with 1 for differences",
+		"diff upgrade web ./chart --detailed-exitcode": "Use: kubectl tazuna diff web",
+		"diff old.yaml new.yaml":                       "--against",
 	} {
 		assert.Contains(t, answerLine(t, line), want, line)
 	}

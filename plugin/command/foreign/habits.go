@@ -140,7 +140,7 @@ var habits = []habit{
 	{"--no-color", "--color", "use --color never"},
 	{"--debug", "--v", "use -v 6 to log requests"},
 	{"--max", "--revision", "there is no equivalent: the newest revision is printed first"},
-	{"--detailed-exitcode --diff-exit-status", "--dry-run", `use the command "diff", which exits with 1 for differences and with 2 for an error. --dry-run exits with 0 for differences`},
+	{"--detailed-exitcode --diff-exit-status", "--yes", `use the command "diff", which exits with 1 for differences and with 2 for an error. --dry-run exits with 0 for differences`},
 	{"--detailed-exitcode --diff-exit-status", "--manifest", "remove it, because diff always exits with 1 for differences and with 2 for an error"},
 }
 

@@ -161,7 +161,7 @@ func (t *translation) addFlag(f typedFlag) {
 		t.answer(f.name, "use "+equivalent)
 		t.keep(equivalent, f)
 	case advice != "" && f.keepsDependents(), // the command would delete them
-		f.failsOnChanges() && t.cmd.Flag("dry-run") != nil: // the command would succeed
+		f.failsOnChanges() && t.cmd.Flag("yes") != nil: // the command would succeed
 		t.omit(f, advice)
 		t.isUnclear = true
 	case advice != "":
