@@ -50,15 +50,20 @@ func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 // revision and the later ones, the newest first.
 func findDoubt(releases []storage.Release) string {
 	last := len(releases) - 1
+	leavesIt := func(r storage.Release) bool { return r.IsRollback() && !haveSameObjects(r, releases[last]) }
 	switch {
 	case releases[0].Status == "uninstalling":
 		return "Helm is uninstalling the release, or was stopped during that"
-	case slices.ContainsFunc(releases[:last], storage.Release.IsRollback):
+	case slices.ContainsFunc(releases[:last], leavesIt):
 		return fmt.Sprintf("A rollback hasn't finished, so revision %d may be broken too", releases[last].Revision)
 	case releases[last].WasUninstalled():
 		return "No revision has succeeded since the release was uninstalled"
 	}
 	return ""
+}
+
+func haveSameObjects(a, b storage.Release) bool {
+	return slices.EqualFunc(a.Objects, b.Objects, func(a, b object.Object) bool { return object.Equal(a.Body, b.Body) })
 }
 
 // SuggestRollback returns Helm's command, which always deletes newer objects.
