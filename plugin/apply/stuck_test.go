@@ -143,7 +143,7 @@ func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 		r := h.run(objects...)
 		assert.Equal(t, VerdictDone, r.Verdict)
 		assert.Equal(t, []string{"Deployment.apps x/d: its new Pods keep crashing. Unless they recover, the run only waits for the timeout of 5m0s. " +
-			"--fail-fast ends a run at this point"}, r.Warnings)
+			"apply --fail-fast ends a run at this point"}, r.Warnings)
 		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Stuck && e.Elapsed == 3*time.Second }))
 	})
 }

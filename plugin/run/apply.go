@@ -187,18 +187,8 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if err != nil && isConfirmed && !isLockedOut {
 		a.storeRejection(ctx, w, tx.held)
 	}
-	if a.conn.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
-		w.result.Next = a.planned.suggestNext(tx.outcome)
-		switch {
-		case !a.mayWrite(), host.IsRefused(ctx, err), len(w.result.Next.Restarts) > 0:
-		case isResultUnknown(tx.outcome):
-			w.result.Next.Notes = []string{"No object is known to have failed. When the cluster answers again, run the same command to finish the run."}
-		default:
-			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, tx)
-		}
-	}
-	if undone, ok := errors.AsType[*unreadyError](err); ok && a.conn.needsAdvice(ctx, err) && !undone.objects[0].IsOutside {
-		w.result.Next.Status = a.planned.inspectCommand("status", undone.objects[0])
+	if a.conn.needsAdvice(ctx, err) {
+		w.result.Next = a.advise(ctx, tx, err)
 	}
 	return w.completeResult(ctx, a.planned, err), err
 }

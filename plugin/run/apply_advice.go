@@ -2,10 +2,12 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
@@ -88,4 +90,25 @@ func (c *comparison) suggestRollbacks(ctx context.Context, tx *transaction) (com
 		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", rollback.UnreadSeries, readErr))
 	}
 	return formatter.Format(advice.Commands...), advice.Notes
+}
+
+// advise returns the next steps after a run that has ended with an error.
+func (a *Apply) advise(ctx context.Context, tx *transaction, err error) (next NextCommands) {
+	if !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
+		next = a.planned.suggestNext(tx.outcome)
+	}
+	undone, isUnreadyAfterUndo := errors.AsType[*unreadyError](err)
+	needsFlag := func(o *plan.Object) bool { return o.Op.IsRefusal() && o.Remedy != "" }
+	switch {
+	case isUnreadyAfterUndo && !undone.objects[0].IsOutside:
+		next.Status = a.planned.inspectCommand("status", undone.objects[0])
+	case a.own.Saved != nil && host.IsRefused(ctx, err) && slices.ContainsFunc(a.Plan().Objects, needsFlag):
+		next.Notes = []string{"A saved plan accepts no further flag. To override a refusal, save a new plan with that flag."}
+	case a.own.Atomic, !a.mayWrite(), host.IsRefused(ctx, err), len(next.Restarts) > 0:
+	case isResultUnknown(tx.outcome):
+		next.Notes = []string{"No object is known to have failed. When the cluster answers again, run the same command to finish the run."}
+	default:
+		next.Rollbacks, next.Notes = a.planned.suggestRollbacks(ctx, tx)
+	}
+	return next
 }

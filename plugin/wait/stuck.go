@@ -32,7 +32,7 @@ func checkStuck(t *step, s *subject, troubles []readiness.Trouble) {
 		t.failWithCause(s, text+": "+s.describe())
 		return
 	}
-	text += fmt.Sprintf(". Unless they recover, the run only waits for the timeout of %s. --fail-fast ends a run at this point",
+	text += fmt.Sprintf(". Unless they recover, the run only waits for the timeout of %s. apply --fail-fast ends a run at this point",
 		s.findShortestTimeout())
 	t.report(s, Report{Type: Stuck, Reason: text})
 }

@@ -18,11 +18,11 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 	switch {
 	case !writesUnrecorded || !hasLabels || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
 	case s.record.Home != "" && !s.planner.AdoptApplied:
-		advice := ": use --adopt to take the object over in spite of that record and its lock"
+		advice := "use --adopt to take the object over in spite of that record and its lock"
 		if s.planner.NewMoveCommand != nil {
-			advice += fmt.Sprintf(", or first move that record with `%s`", s.planner.NewMoveCommand(s.Manifest))
+			advice = fmt.Sprintf("let an administrator move that record with `%s`, or %s", s.planner.NewMoveCommand(s.Manifest), advice)
 		}
-		s.RefuseUnless(plan.Adopt, text+advice)
+		s.RefuseUnless(plan.Adopt, text+": "+advice)
 	default:
 		s.caution(plan.TypeOwnership, text+", so another team may still deploy it")
 	}
