@@ -28,6 +28,8 @@ type again struct {
 	variables []string
 	// exempt is the reason why the repeated apply may write; empty if it may not.
 	exempt string
+	// isFollowing is set during the command follow. Its runs aren't counted, and each is repeated.
+	isFollowing bool
 }
 
 var (
@@ -101,6 +103,10 @@ func (u *unasked) add(name string) {
 // applied is called after each successful run of the plugin.
 func (run *script) applied(ts *testscript.TestScript, args []string) {
 	switch {
+	case run.again.isFollowing:
+		if !isDestroy(args) && !isApply(args) {
+			return
+		}
 	case isDestroy(args):
 		if run.again.destroyed++; run.again.destroyed != run.again.destroys {
 			return

@@ -44,6 +44,8 @@ func cmdFollow(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: [!] follow TEXT|FLAG [ARG...]")
 	}
 	run := of(ts)
+	run.again.isFollowing = true
+	defer func() { run.again.isFollowing = false }()
 	if strings.HasPrefix(args[0], "--") {
 		if !regexp.MustCompile(regexp.QuoteMeta(args[0]) + `[^\w-]`).MatchString(run.last.output) {
 			ts.Fatalf("the last run doesn't advise %s", args[0])
@@ -66,6 +68,7 @@ func followStep(ts *testscript.TestScript, neg bool, words []string) {
 	switch {
 	case isVariable:
 		ts.Setenv(name, value)
+		of(ts).again.variables = append(of(ts).again.variables, name)
 		followStep(ts, neg, words[1:])
 	case name == "kubectl-tazuna":
 		cmdTazuna(ts, neg, words[1:])
