@@ -102,7 +102,7 @@ func (t *step) limitWait(s *subject, limit time.Duration) {
 		limit = min(limit, t.RunTimeout-t.since(t.Started))
 	}
 	t.whileWaiting(s, limit-min(lastReadLead, limit/4), func(t *step) {
-		s.sight.awaitsLastRead = true
+		s.sight.askedAt = t.now
 		t.request(Read{ID: s.ID})
 	})
 }

@@ -27,13 +27,15 @@ type sight struct {
 	// err is nil unless the last read has failed. deniedSince is zero unless the server has refused one since seenAt.
 	err         error
 	deniedSince time.Time
-	// awaitsLastRead is set while the read before the time limit has no answer.
-	awaitsLastRead bool
+	// askedAt is the start of the read before the time limit. It is zero unless that read lacks its answer.
+	askedAt time.Time
 }
 
 // findError returns the reason why the state is unknown, or nil.
 func (s sight) findError(now time.Time) error {
-	if s.err == nil && s.awaitsLastRead && now.Sub(s.seenAt) > maxSightAge {
+	// After a jump of the clock, the last read has had no time to answer.
+	isOverdue := !s.askedAt.IsZero() && now.Sub(s.askedAt) > lastReadLead/2
+	if s.err == nil && isOverdue && now.Sub(s.seenAt) > maxSightAge {
 		return errNoAnswer
 	}
 	return s.err
