@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -29,13 +30,17 @@ var errKilled = errors.New("killed")
 // server keeps objects by name. The scripts named history test the same against a real server.
 type server struct {
 	state.Client
-	objects  map[string]*unstructured.Unstructured
+	objects map[string]*unstructured.Unstructured
+	// mu guards requests, since the parts of a record are read together.
+	mu       sync.Mutex
 	requests int
 	// killAt is the number of the first request that fails, or 0. maxBytes refuses larger data, unless it is 0.
 	killAt, maxBytes int
 }
 
 func (s *server) count() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.requests++; s.killAt > 0 && s.requests >= s.killAt {
 		return errKilled
 	}
