@@ -34,7 +34,7 @@ var habits = []habit{
 	{"template render", "build,render", ""},
 	{"lint validate", "check", ""},
 	{"drift", "state drift", ""},
-	{"refresh", "state drift", `leave this step out, because every run reads the live objects. "state drift" exits with 1 if they have changed`},
+	{"refresh", "state drift", `leave this step out, because every run reads the live objects. "state drift" shows what has changed`},
 	{"log", "logs", ""},
 	{"revisions releases app-change", "history", ""},
 	{"undo revert restore", "rollback", ""},
