@@ -46,7 +46,7 @@
 //	[!] follow TEXT [ARG...]  run the first command with TEXT that the last step or the last tazuna
 //	                          has printed, and add ARG, such as -y
 //	[!] follow FLAG [ARG...]  repeat the last tazuna with FLAG, which it must have printed
-//	code N    check the exit code of the last tazuna, kubectl or on-terminal
+//	code N                    check the exit code of the last tazuna, kubectl or on-terminal
 //	[!] writes N              check the number of write requests of the last tazuna
 //	requests                  print the requests of the last tazuna, one JSON object a line
 //	apply-twice ARG...        run tazuna apply -y ARG... twice; the second one must write nothing
