@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/difference"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -22,6 +24,12 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 	for _, o := range candidates {
 		entries = append(entries, state.Entry{Key: o.Key})
 	}
+	written := sets.New[object.Ref]()
+	for _, o := range outcome.Objects {
+		if o.Written {
+			written.Insert(o.Ref)
+		}
+	}
 	scrub := c.Plan.NewReasonScrubber()
 	live, err := c.conn.readLive(ctx, entries)
 	for _, o := range candidates {
@@ -38,16 +46,15 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 		if verdict.State != readiness.Ready && !verdict.IsPaused {
 			w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "%s: %s", label,
 				plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())}).About(o.Ref))
-			w.result.Findings.Add(c.noteMissedSettings(o, outcome)...)
+			w.result.Findings.Add(c.noteMissedSettings(o, written)...)
 		}
 	}
 }
 
 // noteMissedSettings leads to status, which knows which Pods of an unready workload may be replaced.
-func (c *comparison) noteMissedSettings(o *plan.Object, outcome apply.Result) plan.Findings {
+func (c *comparison) noteMissedSettings(o *plan.Object, written sets.Set[object.Ref]) plan.Findings {
 	settings := links.ListTargets(o.Ref, o.Desired.Body, difference.IsSetting)
-	isWritten := func(r apply.ObjectResult) bool { return r.Written && slices.Contains(settings, r.Ref) }
-	if o.Op != plan.OpNone || !slices.ContainsFunc(outcome.Objects, isWritten) {
+	if o.Op != plan.OpNone || !written.HasAny(settings...) {
 		return nil
 	}
 	command := c.inspectCommand("status", apply.ObjectResult{Manifest: o.Manifest, Ref: o.Ref})

@@ -129,7 +129,10 @@ func (s *search) listRestoredKeys(b baseline, ref object.Ref, live map[string]an
 		data[r.Number] = readData(r.body(ref))
 		maps.Copy(keys, sets.KeySet(data[r.Number]))
 	}
-	owners := s.readAuthors(live)
+	var owners authors // they only tell the time of an undo
+	if s.Past.endsWithUndo {
+		owners = s.readAuthors(live)
+	}
 	for _, key := range sets.List(keys) {
 		read := func(r revision) any { return data[r.Number][key] }
 		changed := s.Past.at(s.Past.findChange(read))
@@ -137,7 +140,7 @@ func (s *search) listRestoredKeys(b baseline, ref object.Ref, live map[string]an
 		it := s.Past.attribute(newKeyItem(ref, key, facts.Written), read)
 		it.isRestored = isAsInBaseline || changed.RollbackTo > 0
 		deployers := slice.Filter(owners.find(fields.Path([]string{"data", key})), s.isDeployer)
-		if s.Past.endsWithUndo && len(deployers) > 0 {
+		if len(deployers) > 0 {
 			it.isRestored = true
 			it.Time = deployers[0].time
 		}
