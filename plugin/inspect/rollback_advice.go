@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
@@ -12,6 +13,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
+
+// historyCache lets all manifests of one status share the histories that their rollbacks depend on.
+type historyCache = cluster.Cache[state.Address, *history.History]
 
 // SuggestRollback asks the adviser of failed runs, so that status and such a run agree.
 func (s *ownRecords) SuggestRollback(ctx context.Context, rec *state.Record, revision int, created []object.Ref) (string, error) {
@@ -21,11 +25,8 @@ func (s *ownRecords) SuggestRollback(ctx context.Context, rec *state.Record, rev
 		return at
 	}
 	read := func(manifest string) (*history.History, error) {
-		found, err := s.ReadAgain(ctx, locate(manifest))
-		if err != nil || !found.Exists {
-			return nil, err
-		}
-		return history.Read(ctx, s.Store.At(found.Home), found, mask.Hasher{})
+		at := locate(manifest)
+		return s.histories.Get(at, func() (*history.History, error) { return s.readCurrentHistory(ctx, at) })
 	}
 	histories := rollback.Histories{}
 	series, err := rollback.ReadSeries(read, histories, rec.Manifest)
@@ -47,6 +48,15 @@ func (s *ownRecords) SuggestRollback(ctx context.Context, rec *state.Record, rev
 	trouble := rollback.Trouble{LastReady: rollback.Step{Manifest: rec.Manifest, To: ready}, Created: created}
 	advice := series.AdviseFor(trouble, []string{rec.Manifest}, order, formatter.CanJoin)
 	return strings.Join(formatter.Format(advice.Commands...), " && "), nil
+}
+
+// readCurrentHistory returns nil if there is no record.
+func (s *ownRecords) readCurrentHistory(ctx context.Context, at state.Address) (*history.History, error) {
+	rec, err := s.ReadAgain(ctx, at)
+	if err != nil || !rec.Exists {
+		return nil, err
+	}
+	return history.Read(ctx, s.Store.At(rec.Home), rec, mask.Hasher{})
 }
 
 // listNeighbours returns the manifests that may share runs with a record: those of its file, or else of its project.

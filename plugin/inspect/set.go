@@ -62,6 +62,7 @@ type Set struct {
 	// pasts and differences save the reads of a watch.
 	pasts       map[state.Address]foundPast
 	differences map[state.Key]foundDifferences
+	histories   historyCache
 	// isFollowing is set if the status is repeated every few seconds.
 	isFollowing bool
 	// pod is set if the Filter names a Pod that no record lists.
@@ -169,7 +170,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		differences:  map[state.Key]foundDifferences{},
 		drifts:       map[state.Address]*foundDrift{},
 	}
-	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole}
+	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole, histories: &r.histories}
 	return r, err
 }
 

@@ -51,6 +51,7 @@ type ownRecords struct {
 	// readRecord also reports the state of a record to the user.
 	readRecord func(context.Context, state.Address) (*state.Record, error)
 	keys       cluster.Cache[state.Home, []byte]
+	histories  *historyCache
 }
 
 func (s *ownRecords) Read(ctx context.Context, at state.Address) (*state.Record, error) {

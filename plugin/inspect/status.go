@@ -100,6 +100,7 @@ func (r *Set) judge(
 	all := listObjects(out...)
 	l := r.findWarnings(ctx, all)
 	r.findCauses(ctx, l, all)
+	r.histories = historyCache{} // a watch must see new runs
 	for i, m := range out {
 		t := r.Target(m.Record.Address())
 		commands := cause.Commands{
