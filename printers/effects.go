@@ -40,7 +40,7 @@ func (l EffectLine) Sign() string {
 func FoldEffects(list []plan.Finding, names Names) []EffectLine {
 	var out []EffectLine
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
-		texts := foldEqualEffects(slice.Filter(list, func(e plan.Finding) bool { return e.Severity == severity }), names)
+		texts := foldEqualEffects(slice.Filter(list, func(e plan.Finding) bool { return e.Weight() == severity }), names)
 		more := len(texts) - maxMinorEffects
 		if more > 1 && severity != plan.SeverityWarning {
 			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))

@@ -37,7 +37,7 @@ func (v *planView) Unmasked() bool { return v.diff.view.ShowSecrets }
 
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *report.Plan) error {
-	r.FailOn = v.failOn
+	r.SetFailOn(v.failOn)
 	r.AddedRemedy = "the end of maintenance"
 	if err := v.diff.view.Print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)

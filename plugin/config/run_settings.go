@@ -9,6 +9,7 @@ func FailOnValues() []string {
 		"broken-link", "host", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "new-object", "stale-config", "restart",
 		"undone-rollback", "dropped-override", "helm-values", "install-hook", "lost-object",
 		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
+		"helm-failure", "-helm-failure",
 		"older-commit", "-older-commit",
 	}
 }

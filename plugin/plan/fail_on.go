@@ -70,7 +70,7 @@ func formatWithoutDrift(failOn []string) string {
 }
 
 func checkEffects(failOn []string, effects Findings) error {
-	var found []string
+	var found, accepting []string
 	seen := map[string]bool{}
 	for _, e := range effects {
 		name := fmt.Sprintf("%s (%s)", e.Object, e.Type)
@@ -79,14 +79,17 @@ func checkEffects(failOn []string, effects Findings) error {
 		}
 		if e.isRefusedBy(failOn) && !e.HasFailed && !seen[name] {
 			found = append(found, name)
+			accepting = append(accepting, AcceptPrefix+e.Type)
 			seen[name] = true
 		}
 	}
 	if len(found) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--fail-on %s refuses the effects on %s: change the files, or accept an effect with the annotation %s: TYPE",
-		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation)
+	slices.Sort(accepting)
+	return fmt.Errorf("--fail-on %s refuses the effects on %s: change the files, or accept an effect with the annotation %s: TYPE. "+
+		"For this run alone, add --fail-on=%s",
+		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation, strings.Join(slices.Compact(accepting), ","))
 }
 
 func checkRemarks(failOn []string, remarks Findings) error {
@@ -96,7 +99,7 @@ func checkRemarks(failOn []string, remarks Findings) error {
 		if !f.isRefusedBy(failOn) || f.HasFailed {
 			continue
 		}
-		found = append(found, fmt.Sprintf("manifest %s (%s)", f.Manifest, f.Type))
+		found = append(found, fmt.Sprintf("%s (%s)", f.nameSubject(), f.Type))
 		if !slices.Contains(accepting, AcceptPrefix+f.Type) {
 			accepting = append(accepting, AcceptPrefix+f.Type)
 		}
@@ -106,6 +109,17 @@ func checkRemarks(failOn []string, remarks Findings) error {
 	}
 	return fmt.Errorf("--fail-on %s refuses the plan for %s: if you intend the change, use --fail-on %s",
 		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), strings.Join(accepting, ","))
+}
+
+// nameSubject names what a remark is about. A prediction of Helm has no manifest.
+func (f Finding) nameSubject() string {
+	switch {
+	case f.Manifest != "":
+		return "manifest " + f.Manifest
+	case f.Object.Name != "":
+		return f.Object.String()
+	}
+	return "the release"
 }
 
 // isRefusedBy reports whether --fail-on names a finding. A failed check may hide a warning.
@@ -118,10 +132,11 @@ func (f Finding) isRefusedBy(failOn []string) bool {
 	return slices.Contains(failOn, f.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 
-// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes, or TypeOlderCommit.
+// AcceptPrefix begins a value of --fail-on that accepts the findings of one type.
 const AcceptPrefix = "-"
 
-// Accept returns the findings with the exceptions of --fail-on applied. An accepted warning becomes a caution.
+// Accept returns the findings with the exceptions of --fail-on applied. An accepted remark is no warning any more, and
+// becomes a caution. An effect keeps its severity.
 func (list Findings) Accept(failOn []string) Findings {
 	out := slices.Clone(list)
 	for i, f := range out {
@@ -129,7 +144,7 @@ func (list Findings) Accept(failOn []string) Findings {
 			continue
 		}
 		out[i].Accepted = true
-		if f.Severity == SeverityWarning {
+		if f.Severity == SeverityWarning && !f.IsEffect {
 			out[i].Severity = SeverityCaution
 		}
 	}

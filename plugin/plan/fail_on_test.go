@@ -24,3 +24,18 @@ func TestAdviceForDriftKeepsTheOtherChecks(t *testing.T) {
 		assert.Equal(t, want, advice, failOn)
 	}
 }
+
+func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
+	data := Finding{Type: "data", Severity: SeverityWarning, IsEffect: true}
+	restart := Finding{Type: RestartEffect, Severity: SeverityWarning, IsEffect: true}
+	failOn := []string{FailOnWarning, "-data"}
+
+	accepted := Findings{data, restart}.Accept(failOn)
+	assert.True(t, accepted[0].Accepted)
+	assert.Equal(t, SeverityWarning, accepted[0].Severity)
+	assert.Equal(t, SeverityInfo, accepted[0].Weight())
+	assert.Equal(t, restart, accepted[1])
+
+	require.NoError(t, CheckFindings(failOn, 0, nil, Findings{data}))
+	assert.ErrorContains(t, CheckFindings(failOn, 0, nil, Findings{data, restart}), "add --fail-on=-restart")
+}

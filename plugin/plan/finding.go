@@ -38,7 +38,7 @@ type Finding struct {
 	Severity     Severity       `json:"severity"`
 	// Message is only masked in a report. The message of an effect begins with Object.String and a blank.
 	Message string `json:"message"`
-	// Accepted is set if the user accepts the finding. It is then no warning, and stops no run.
+	// Accepted is set if the user accepts the finding. It then stops no run.
 	Accepted bool `json:"accepted,omitempty"`
 	// HasFailed is set if the cause of SeverityNotChecked is a failed read, and not a missing right.
 	HasFailed bool `json:"failed,omitempty"`
@@ -133,6 +133,14 @@ func (f Finding) About(refs ...object.Ref) Finding {
 
 // Predicate returns the message of an effect without the object.
 func (f Finding) Predicate() string { return strings.TrimPrefix(f.Message, f.Object.String()+" ") }
+
+// Weight returns the severity for a view. It shows an accepted warning as a note.
+func (f Finding) Weight() Severity {
+	if f.Accepted && f.Severity == SeverityWarning {
+		return SeverityInfo
+	}
+	return f.Severity
+}
 
 // IsMistake reports whether the finding is about a likely mistake.
 func (f Finding) IsMistake() bool {

@@ -16,6 +16,7 @@ const (
 	TypeHelmValues      = "helm-values"
 	TypeInstallHook     = "install-hook"
 	TypeLostObject      = "lost-object"
+	TypeHelmFailure     = "helm-failure"
 )
 
 // TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
@@ -23,7 +24,7 @@ const TypeOlderCommit = "older-commit"
 
 // ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
-	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject}
+	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure}
 }
 
 // The types of the remarks that stop no run.

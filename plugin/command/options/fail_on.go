@@ -37,7 +37,7 @@ func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
 		"drift (overwritten live changes), older-commit (files older than the deployed ones), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
-		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText,
+		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+", or none. -NAME accepts one type of effect or warning"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
 		flags.Briefly("Exit with 3, before any write, on findings such as warning, drift or older-commit"))
 }
@@ -74,8 +74,15 @@ type failOnValue struct {
 // FailOnNone is no type of finding, so it only replaces spec.failOn.
 const FailOnNone = "none"
 
-// FailOnWords returns the values that --fail-on accepts.
-func FailOnWords() []string { return append(config.FailOnValues(), FailOnNone) }
+// FailOnWords returns the values that --fail-on accepts. Unlike spec.failOn, it can accept a type of effect, because
+// a flag only lasts for one run.
+func FailOnWords() []string {
+	words := config.FailOnValues()
+	for _, name := range effects.Types() {
+		words = append(words, plan.AcceptPrefix+name)
+	}
+	return append(words, FailOnNone)
+}
 
 func (v failOnValue) Type() string   { return "strings" }
 func (v failOnValue) String() string { return strings.Join(*v.values, ",") }

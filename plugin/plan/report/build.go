@@ -63,7 +63,6 @@ func (b builder) build(p *plan.Plan) *Plan {
 		Server:     p.Context.Server,
 		Objects:    b.objects(p.Objects),
 		Leftover:   p.Leftover,
-		FailOn:     p.FailOn,
 	}
 	if p.IsOfHelm {
 		r.AddedRemedy = "kubectl edit"
@@ -91,6 +90,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 	findings.Add(r.noteAdoptions(p.Objects)...)
 	r.Summary = summarise(r)
 	b.addFindings(r, findings)
+	r.SetFailOn(p.FailOn)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
 }

@@ -11,12 +11,19 @@ import (
 // addFindings masks the findings of a plan, and sorts them into the lists of the report.
 func (b builder) addFindings(r *Plan, findings plan.Findings) {
 	r.Effects = b.effects(findings.Effects())
-	remarks := findings.Remarks().Accept(r.FailOn)
+	remarks := findings.Remarks()
 	for i, f := range remarks {
 		remarks[i].Message = b.masker.Scrub(f.Message)
 	}
 	r.SetRemarks(remarks)
 	r.hasOtherDifference = slices.ContainsFunc(remarks, func(f plan.Finding) bool { return f.IsDifference })
+}
+
+// SetFailOn sets the values of --fail-on, and marks the findings that they accept.
+func (r *Plan) SetFailOn(values []string) {
+	r.FailOn = values
+	r.Effects = plan.Findings(r.Effects).Accept(values)
+	r.SetRemarks(r.Remarks.Accept(values))
 }
 
 // SetRemarks replaces the remarks, and the lists of their messages.
@@ -38,7 +45,7 @@ func (r *Plan) listFindings() plan.Findings { return append(slices.Clip(r.Remark
 
 // CountWarnings returns the number of findings that are warnings.
 func (r *Plan) CountWarnings() int {
-	return len(slice.Filter(r.listFindings(), func(f plan.Finding) bool { return f.Severity == plan.SeverityWarning }))
+	return len(slice.Filter(r.listFindings(), func(f plan.Finding) bool { return f.Weight() == plan.SeverityWarning }))
 }
 
 // WithoutDetails returns the report for a reader who hasn't asked for explanations.
