@@ -15,7 +15,13 @@ import (
 
 func answerLine(t *testing.T, line string) string {
 	t.Helper()
+	return answerWithVariables(t, line, nil)
+}
+
+func answerWithVariables(t *testing.T, line string, variables map[string]string) string {
+	t.Helper()
 	env := cli.SystemEnv("dev", nil)
+	env.Getenv = func(name string) string { return variables[name] }
 	env.Name = "kubectl tazuna"
 	env.Arguments = strings.Fields(line)
 	root := NewRoot(env)
@@ -29,14 +35,11 @@ func TestForeignLinesAreTranslated(t *testing.T) {
 		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod --prune",
 		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod --prune",
 		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run --prune",
-		"apply web ./chart":                                         "apply web --chart ./chart --prune",
-		"diff upgrade web ./chart --allow-unreleased":               "diff web --chart ./chart --from helm",
-		"diff upgrade web ./chart --reuse-values --context 3":       "diff web --chart ./chart --from helm --reuse-values --context-lines 3",
-		"diff upgrade --color web ./chart --reset-values -f a.yaml": "diff web --chart ./chart --from helm --values a.yaml",
-		"template web ./chart --include-crds -s a.yaml":             "build web --chart ./chart",
-		"uninstall web --kube-context=prod":                         "destroy web --context prod",
-		"rollback web 3 --kube-context prod --wait-for-jobs":        "rollback web 3 --context prod --prune",
-		"deploy -a web -f dir -c -y":                                "apply web -f dir -y --prune",
+		"apply web ./chart":                                  "apply web --chart ./chart --prune",
+		"template web ./chart --include-crds -s a.yaml":      "build web --chart ./chart",
+		"uninstall web --kube-context=prod":                  "destroy web --context prod",
+		"rollback web 3 --kube-context prod --wait-for-jobs": "rollback web 3 --context prod --prune",
+		"deploy -a web -f dir -c -y":                         "apply web -f dir -y --prune",
 	} {
 		_, command, _ := strings.Cut(answerLine(t, line), "\nUse: kubectl tazuna ")
 		assert.Equal(t, want, command, line)
@@ -123,4 +126,53 @@ func TestHabitsThatWaitOrCompareKeepTheirExitCodes(t *testing.T) {
 		assert.Contains(t, answerLine(t, line), want, line)
 	}
 	assert.NotContains(t, answerLine(t, "deploy -a web -f dir --diff-run --diff-exit-status"), "Use:", "a dry run succeeds in spite of changes")
+}
+
+func TestHelmDiffLinesCarryOver(t *testing.T) {
+	const passes = " --exit-code=false"
+	for line, want := range map[string]string{
+		"web ./chart --allow-unreleased":                                  passes,
+		"web ./chart --detailed-exitcode":                                 "",
+		"web ./chart --detailed-exitcode=false":                           passes,
+		"web ./chart --set a=1 --detailed-exitcode":                       " --lenient --set a=1",
+		"web ./chart --reuse-values --context 3":                          passes + " --reuse-values --context-lines 3",
+		"--color web ./chart --reset-values -f a.yaml":                    passes + " --values a.yaml",
+		"--install -q -C 2 --kube-context prod web ./chart -n shop":       passes + " --context-lines 2 --context prod -n shop",
+		"--output simple --dry-run=server --server-side auto web ./chart": passes,
+		"--suppress Secret -D 0.5 -a x/v1 web ./chart":                    passes,
+	} {
+		_, command, _ := strings.Cut(answerLine(t, "diff upgrade "+line), "\nUse: kubectl tazuna ")
+		assert.Equal(t, "diff web --chart ./chart --from helm"+want, command, line)
+		assert.Equal(t, "it runs", answerLine(t, command))
+	}
+}
+
+func TestNoFlagOfHelmDiffSwallowsAnArgument(t *testing.T) {
+	const needless = `--allow-unreleased --color --detailed-exitcode --disable-openapi-validation --disable-validation --dry-run
+		--include-crds --include-tests --insecure-skip-tls-verify --install --no-color --no-hooks --normalize-manifests --reuse-values
+		--show-secrets --show-secrets-decoded --strip-trailing-cr --suppress-secrets -q --three-way-merge --debug`
+	for flag := range strings.FieldsSeq(needless) {
+		assert.Contains(t, answerLine(t, "diff upgrade "+flag+" web ./chart"), "Use: kubectl tazuna diff web --chart ./chart --from helm", flag)
+	}
+	const unpredicted = `--devel --enable-dns --reset-then-reuse-values --reset-values --skip-schema-validation --take-ownership
+		--post-renderer,x --post-renderer-args,x --server-side,false`
+	for flag := range strings.FieldsSeq(unpredicted) {
+		answer := answerLine(t, "diff upgrade "+strings.ReplaceAll(flag, ",", " ")+" web ./chart")
+		assert.Contains(t, answer, "diff --from helm has no equivalent", flag)
+		assert.NotContains(t, answer, "Use:", flag)
+	}
+}
+
+func TestVariablesOfHelmBecomeFlags(t *testing.T) {
+	variables := map[string]string{"HELM_NAMESPACE": "shop", "HELM_KUBECONTEXT": "prod"}
+	for flags, want := range map[string]string{
+		"":                          "-n shop --context prod",
+		"--context 3":               "-n shop --context prod --context-lines 3",
+		"-n blog --kube-context qa": "-n blog --context qa",
+		"--namespace=blog":          "--context prod --namespace blog",
+	} {
+		answer := answerWithVariables(t, "diff upgrade web ./chart --detailed-exitcode "+flags, variables)
+		_, got, _ := strings.Cut(answer, "--chart ./chart --from helm ")
+		assert.Equal(t, want, got, flags)
+	}
 }

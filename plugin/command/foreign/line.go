@@ -42,7 +42,17 @@ func (f typedFlag) keepsDependents() bool {
 
 // parseForeignLine returns false unless the words lead to one of our commands.
 func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
-	line := foreignLine{cmd: root}
+	line, isCommand := parseWords(foreignLine{cmd: root, isHelmDiff: true}, words)
+	if isCommand && line.cmd.Name() == "diff" && len(line.arguments) == 3 && line.arguments[0] == "upgrade" {
+		line.renamed = append(line.renamed, "diff upgrade: use diff --from helm")
+		line.arguments = line.arguments[1:]
+		return line, true
+	}
+	return parseWords(foreignLine{cmd: root}, words)
+}
+
+// parseWords adds the words to a line that only has the root command, and says whose flags they may be.
+func parseWords(line foreignLine, words []string) (foreignLine, bool) {
 	for len(words) > 0 {
 		word := words[0]
 		words = words[1:]
@@ -51,7 +61,7 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 			return line, false
 		case len(word) > 1 && word[0] == '-':
 			f := splitFlag(word)
-			if !f.hasValue && len(words) > 0 && takesValue(line.cmd, f, words[0]) {
+			if !f.hasValue && len(words) > 0 && line.takesValue(f, words[0]) {
 				f.value = words[0]
 				f.hasValue = true
 				words = words[1:]
@@ -62,11 +72,6 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 		case !line.enter(word):
 			return line, false
 		}
-	}
-	if line.cmd.Name() == "diff" && len(line.arguments) == 3 && line.arguments[0] == "upgrade" {
-		line.renamed = append(line.renamed, "diff upgrade: use diff --from helm. It exits with 1 for differences, where helm diff exits with 0 or 2")
-		line.isHelmDiff = true
-		line.arguments = line.arguments[1:]
 	}
 	return line, !cli.IsGroup(line.cmd)
 }
@@ -93,11 +98,15 @@ func splitFlag(word string) typedFlag {
 }
 
 // takesValue reports whether the next word belongs to a flag. An unknown flag takes it, since it may be a secret.
-func takesValue(cmd *cobra.Command, f typedFlag, next string) bool {
+func (l foreignLine) takesValue(f typedFlag, next string) bool {
+	cmd := l.cmd
+	ofHelmDiff, isOfHelmDiff := findHelmDiffFlag(f.name)
 	equivalent, advice := findHabit(cmd, f.longName())
 	ours := findFlag(cmd, f.name)
 	switch {
-	case f.name == "--color": // helm-diff has a switch of that name
+	case l.isHelmDiff && isOfHelmDiff:
+		return ofHelmDiff.takesValue
+	case f.name == "--color": // other tools have a switch of that name
 		return slices.Contains([]string{"auto", "always", "never"}, next)
 	case ours != nil:
 		return ours.NoOptDefVal == ""

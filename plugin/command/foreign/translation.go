@@ -18,7 +18,7 @@ import (
 // AnswerLines makes an error about flags or arguments cover the whole command line.
 func AnswerLines(cmd *cobra.Command, env *cli.Env) {
 	answer := func(cmd *cobra.Command, err error) error {
-		text := translateLine(cmd.Root(), env.Arguments)
+		text := translateLine(cmd.Root(), env.Arguments, env.Getenv)
 		if text == "" {
 			return err
 		}
@@ -52,7 +52,7 @@ type translation struct {
 
 // translateLine returns the error for a command line with several foreign words, or with a chart as an argument.
 // It returns "" for any other line.
-func translateLine(root *cobra.Command, words []string) string {
+func translateLine(root *cobra.Command, words []string, getenv func(string) string) string {
 	line, isCommand := parseForeignLine(root, words)
 	if !isCommand || slices.Contains(line.arguments, "") {
 		return ""
@@ -64,8 +64,8 @@ func translateLine(root *cobra.Command, words []string) string {
 		variables:   newSecretVariables(),
 	}
 	t.addArguments()
-	if t.isHelmDiff && !t.hasFlag("--from") {
-		t.words = append(t.words, "--from", "helm")
+	if t.isHelmDiff {
+		t.addHelmDiffDefaults(getenv)
 	}
 	for _, f := range line.flags {
 		t.addFlag(f)

@@ -122,7 +122,7 @@ func AddFileFlags(cmd *cobra.Command, s *input.Source) {
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.BoolVar(&s.Lenient, "lenient", false,
 		"Only warn about mistakes that the original tazuna, kapp or Helm accept, such as unknown fields and unused keys of --set",
-		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 }
 
 // AddRecordFlags adds the flags that select records. Flags that only affect a build are
