@@ -129,6 +129,9 @@ func RecreateNote(o report.Object) string {
 	if o.AwaitsBinding {
 		return "to resolve: run the command again when the PVC is bound, or restore the live value until then"
 	}
+	if o.IsOfHelm && o.NeedsRecreateAnnotation() {
+		return "to resolve: restore the live value in the chart. Deleting the object before the upgrade may delete its data"
+	}
 	if o.IsOfHelm {
 		return "to resolve: restore the live value in the chart, or delete the object before the upgrade"
 	}

@@ -49,7 +49,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	request, err := b.HelmUpgrade.adapt(chart.Request{
+	request, err := b.HelmUpgrade.adapt(c, chart.Request{
 		Release:      chart.Release{Name: r.name, Namespace: b.releaseNamespace(r)},
 		Values:       r.values,
 		Capabilities: capabilities,
@@ -75,6 +75,10 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		return content{}, mask.ScrubError(err, answers.Objects()...)
 	}
 	of := &all.releases[0]
+	of.DecisiveNull, err = b.HelmUpgrade.findDecisiveNull(ctx, c, request)
+	if err != nil {
+		return content{}, err
+	}
 	of.Chart = c.Metadata()
 	of.Values = chart.MergeValues(map[string]any{}, r.values)
 	for _, text := range b.fetcher().FindStaleDependencies(ctx, r.source, c) {

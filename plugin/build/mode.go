@@ -51,7 +51,7 @@ func (m modes) render(ctx context.Context) (content, error) {
 		return content{}, err
 	}
 	if m.HelmUpgrade != nil {
-		return m.renderAs(ctx, m.HelmUpgrade.Revision, true, inputs)
+		return m.renderAs(ctx, m.HelmUpgrade.Revision, m.HelmUpgrade.Revision > 1, inputs)
 	}
 	if m.History == nil {
 		return m.renderWithoutHistory(ctx, inputs)

@@ -224,6 +224,8 @@ type Release struct {
 	Unanswered []string
 	// UnusedValues are warnings about keys of the values that have no effect.
 	UnusedValues []string
+	// DecisiveNull is the key of a null for which Helm 3 may render something else. It is only set for a HelmUpgrade.
+	DecisiveNull string
 	// FindUnstable renders the release again, and returns the Secrets that differ. It is only set if
 	// the chart's lookup can't see the cluster.
 	FindUnstable func(ctx context.Context) ([]UnstableSecret, error)

@@ -25,6 +25,11 @@ const (
 	DeletePolicyAnnotation   = "helm.sh/hook-delete-policy"
 )
 
+// HasKeepMark reports whether Helm leaves a live object in the cluster when it leaves the release.
+func HasKeepMark(live map[string]any) bool {
+	return object.Object{Body: live}.Annotation(ResourcePolicyAnnotation) == "keep"
+}
+
 // Key identifies a release in a cluster.
 type Key struct{ Name, Namespace string }
 

@@ -1,9 +1,20 @@
 package helm
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
 
 // FluxManager is the field manager with which Flux writes a release and its objects.
 const FluxManager = "helm-controller"
+
+// Flux adds these labels to each object of a release. They name its HelmRelease.
+const (
+	fluxNameLabel      = "helm.toolkit.fluxcd.io/name"
+	fluxNamespaceLabel = "helm.toolkit.fluxcd.io/namespace"
+)
 
 // Controller is a program that keeps a release as one of its objects describes it. It would undo a command of Helm.
 type Controller struct {
@@ -14,12 +25,35 @@ type Controller struct {
 
 // FindFlux returns the HelmRelease that the labels of an object name. It is zero without these labels.
 func FindFlux(body map[string]any) Controller {
-	name, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/name").(string)
-	namespace, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace").(string)
+	name, _ := object.Field(body, "metadata", "labels", fluxNameLabel).(string)
+	namespace, _ := object.Field(body, "metadata", "labels", fluxNamespaceLabel).(string)
 	if name == "" {
 		return Controller{}
 	}
 	return Controller{Exists: true, IsFlux: true, Kind: "HelmRelease", Namespace: namespace, Name: name}
+}
+
+// AddLabels gives a rendered object the labels that the controller adds.
+func (c Controller) AddLabels(body map[string]any) {
+	if c.IsFlux {
+		u := unstructured.Unstructured{Object: body}
+		u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{fluxNameLabel: c.Name, fluxNamespaceLabel: c.Namespace}))
+	}
+}
+
+// RemoveLabels undoes AddLabels.
+func (c Controller) RemoveLabels(body map[string]any) {
+	if !c.IsFlux {
+		return
+	}
+	u := unstructured.Unstructured{Object: body}
+	rest := u.GetLabels()
+	delete(rest, fluxNameLabel)
+	delete(rest, fluxNamespaceLabel)
+	if len(rest) == 0 {
+		rest = nil // it removes the field
+	}
+	u.SetLabels(rest)
 }
 
 // String names the controller as the subject of a sentence. It is empty if there is none.

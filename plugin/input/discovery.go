@@ -42,7 +42,13 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 		c.loader.report(plan.Caution(plan.TypeInput,
 			"API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", ")))
 	}
-	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served, Unread: missing}, nil
+	return chart.Capabilities{
+		KubeVersion: version.GitVersion,
+		Major:       version.Major,
+		Minor:       version.Minor,
+		APIVersions: served,
+		Unread:      missing,
+	}, nil
 }
 
 // Lookup implements build.Cluster.

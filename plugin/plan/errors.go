@@ -56,6 +56,19 @@ const (
 	Unjudged
 )
 
+// HelmFailure is the reason why Helm can't write an existing object.
+type HelmFailure int
+
+// The zero value means that the plan knows no failure.
+const (
+	// ImmutableForHelm means that the server only accepts the object as a new one.
+	ImmutableForHelm HelmFailure = iota + 1
+	// ConflictForHelm means that another manager owns a field that Helm applies.
+	ConflictForHelm
+	// ForeignToHelm means that the object lacks the marks of the release.
+	ForeignToHelm
+)
+
 // IsRejected reports whether the server doesn't accept the desired object. A failed request doesn't count, and
 // neither does a refusal by a guard of this tool.
 func (o *Object) IsRejected() bool {

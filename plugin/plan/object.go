@@ -84,6 +84,8 @@ type Object struct {
 	// Dependents are claims and other users' objects that are deleted with the object. For a
 	// StatefulSet that is replaced by orphaning, they are the Pods that the run deletes afterwards.
 	Dependents []Dependent
+	// Contents has the data in a deleted Namespace or CustomResourceDefinition, also if a record lists it.
+	Contents Contents
 	// Owned are the objects of guarded kinds, such as Secrets, that go with the object because it owns them.
 	Owned []object.Ref
 	// Preview is set for a changed Application if its controller was asked. Dependents then has the claims that it loses.
@@ -106,6 +108,8 @@ type Object struct {
 	HasRival bool
 	// Rejection is set for OpError if the server refuses the update of an existing object.
 	Rejection Rejection
+	// HelmFailure is set if the plan predicts Helm, and Helm can't write the object.
+	HelmFailure HelmFailure
 	// BlocksNothing is set for a new webhook configuration that only matches custom kinds without objects.
 	BlocksNothing bool
 	// OverwritesForeign is set if a chart changes the values of an object that it doesn't own.
@@ -131,6 +135,13 @@ type Object struct {
 	Awaited bool
 
 	heldBackBy *Object
+}
+
+// Contents are the PVCs of a Namespace, or the objects of a CustomResourceDefinition.
+type Contents struct {
+	Objects []object.Ref
+	// IsPartial is set if a list has failed or is forbidden.
+	IsPartial bool
 }
 
 // Dependent is an object that is deleted together with another one.

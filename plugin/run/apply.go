@@ -110,7 +110,7 @@ func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error)
 func (a *Apply) propose(p *Planned) {
 	a.current = p
 	a.proposal = a.findWork()
-	a.finder.Hooks = p.files.releases().ListHookObjects(p.Plan)
+	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
 	if p.moveErr != nil {
 		a.refusalErr = host.Refuse("%w\nnothing was written", p.moveErr)
 	}

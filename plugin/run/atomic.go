@@ -67,7 +67,7 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	switch {
 	case outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", runErr)
-	case !hasWrites && len(u.charts.ListHookObjects(p.Plan)) > 0:
+	case !hasWrites && len(u.charts.ListHookRuns(p.Plan)) > 0:
 		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", runErr)
 	case !hasWrites:
 		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", runErr)

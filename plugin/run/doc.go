@@ -11,6 +11,8 @@
 //	Destroy    records ─► deletions and their hooks                  destroy.go
 //	Adopt      the live objects of another tool                      adopt.go
 //
+// HelmUpgrade only plans: it predicts a run of Helm (helm_upgrade*.go).
+//
 // # Shared steps
 //
 // They get values, and don't ask which type of run has called them.
@@ -28,6 +30,7 @@
 //	preflight   the checks before a run, which checks.go calls
 //	journal     stores the intent of a run, and later its result
 //	releases    the steps that concern the releases of charts
+//	helmcheck   decides what Helm will fail on, for HelmUpgrade
 //	hooks       runs the hooks of charts
 //	images      finds the deployed overrides of --image
 //	filetest    runs the tests of a tazuna.yaml

@@ -30,6 +30,6 @@ func addEffects(ctx context.Context, finder effects.Finder, whole, selected *pla
 func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error {
 	selected := report.SelectObjects(p.Plan, only)
 	finder := p.compared.newFinder()
-	finder.Hooks = p.files.releases().ListHookObjects(selected)
+	finder.Hooks = p.files.releases().ListHookRuns(selected)
 	return addEffects(ctx, finder, p.Plan, selected)
 }

@@ -53,7 +53,7 @@ func confinePreviewHooks(ctx context.Context, c *comparison, charts releases.Set
 	if len(bounds.Hosts) == 0 {
 		return nil
 	}
-	hooks := charts.ListHookObjects(c.Plan)
+	hooks := plan.IndexHooks(charts.ListHookRuns(c.Plan))
 	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
 		environment := bounds.Hosts[ref.Namespace]
 		if environment == "" || ref.Namespace == bounds.Own {

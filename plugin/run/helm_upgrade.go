@@ -5,10 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
@@ -23,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/helmcheck"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -46,6 +46,12 @@ type helmPrediction struct {
 	revisions   []storage.Release
 	first, last storage.Release
 	result      build.Result
+	// deployed are the objects of first, with their namespaces.
+	deployed []object.Object
+	// release has the hooks of result. hooks has the facts about those that run, and course what happens to their objects.
+	release releases.Hooked
+	hooks   helmcheck.Hooks
+	course  helmcheck.Course
 }
 
 // Predict has all steps to the plan of what Helm would do. It writes nothing. only selects the objects for the effects.
@@ -60,18 +66,24 @@ func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only rep
 	if err := h.render(ctx, u.ReusesValues); err != nil {
 		return nil, err
 	}
+	if err := h.placeDeployed(ctx); err != nil {
+		return nil, err
+	}
+	h.playHooks(ctx)
 	c, err := h.compareWithRelease(ctx, u.Policy)
 	if err != nil {
 		return nil, err
 	}
-	release := releases.ForHelm(h.result.Releases[0])
-	release.ShowHelmHooks(c.Plan, h.first.Hooks)
-	h.placeHooks(ctx, c.Plan)
+	h.showHooks(ctx, c.Plan)
+	h.addHookDeletions(ctx, c)
+	if err := h.addFailures(ctx, c); err != nil {
+		return nil, err
+	}
 	h.addRemarks(c.Plan)
 	h.hideEditedSecrets(c.Plan)
 	c.completePlan()
 	finder := c.newFinder()
-	finder.Hooks = release.ListHookObjects(h.key.Namespace)
+	finder.Hooks = h.hooks.Runs
 	return c.Plan, addEffects(ctx, finder, c.Plan, report.SelectObjects(c.Plan, only))
 }
 
@@ -121,13 +133,12 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 		Client:     h.conn.client,
 		Namespaces: map[string]string{"": h.key.Namespace},
 		HideValues: func(values map[string]any) { h.ws.hideLiveSecrets(mask.GuessByName(values)) },
-	}
-	if len(h.revisions) > 0 {
-		options.HelmUpgrade = &build.HelmUpgrade{
+		HelmUpgrade: &build.HelmUpgrade{
 			Revision:     h.last.Revision + 1,
 			Earlier:      chart.EarlierValues{Given: h.first.Values, Defaults: h.first.Defaults},
 			ReusesValues: reusesValues,
-		}
+			IsOfHelm3:    h.last.IsOfHelm3,
+		},
 	}
 	built, err := h.conn.loader.Build(ctx, h.conn.loaded, options)
 	if err != nil {
@@ -142,6 +153,7 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 		return err
 	}
 	h.result = results[0]
+	h.release = releases.ForHelm(h.result.Releases[0])
 	h.hideRenderedSecrets()
 	return nil
 }
@@ -156,29 +168,47 @@ func (h *helmPrediction) hideRenderedSecrets() {
 	h.ws.hideLiveSecrets(h.result.Secrets)
 }
 
-func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {
-	deployed, err := inventory.PlaceObjects(ctx, h.conn.client, h.key.Namespace, h.first.Objects)
-	if err != nil {
-		return nil, err
-	}
+// placeDeployed must follow the rendering, which has read the kinds of the cluster again.
+func (h *helmPrediction) placeDeployed(ctx context.Context) (err error) {
+	h.deployed, err = inventory.PlaceObjects(ctx, h.conn.client, h.key.Namespace, h.first.Objects)
+	slices.SortFunc(h.deployed, func(a, b object.Object) int { return object.CompareRefs(a.Ref(), b.Ref()) })
+	return err
+}
+
+// describeUpgrade returns the facts that hold for the objects and for the hooks.
+func (h *helmPrediction) describeUpgrade() planner.HelmUpgrade {
 	upgrade := planner.HelmUpgrade{
 		Release:           h.key,
+		FieldManager:      helm.Owner,
 		Deployed:          map[object.Ref]map[string]any{},
 		IsServerSide:      h.last.ServerSide || len(h.revisions) == 0,
 		HasLaterRevisions: h.last.Status != helm.Deployed,
+		KeepMarks:         h.course.KeepMarks,
 	}
+	if h.last.IsOfFlux {
+		upgrade.FieldManager = helm.FluxManager
+	}
+	return upgrade
+}
+
+func (h *helmPrediction) newPlanner(upgrade planner.HelmUpgrade, user planner.Policy) planner.Planner {
+	policy := planner.NewHelmPolicy(upgrade, user)
+	policy.Rules = h.ws.rules
+	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
+	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.ws.liveSecrets}}
+}
+
+func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {
+	upgrade := h.describeUpgrade()
 	var entries []state.Entry
-	for _, o := range deployed {
+	for _, o := range h.deployed {
 		upgrade.Deployed[o.Ref()] = o.Body
 		entries = append(entries, state.Entry{Key: state.KeyOf("", o)})
 	}
 	slices.SortFunc(entries, func(a, b state.Entry) int { return state.CompareKeys(a.Key, b.Key) })
-	policy := planner.NewHelmPolicy(upgrade, user)
-	policy.Rules = h.ws.rules
-	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
-	settings := planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.ws.liveSecrets}}
+	user.ForceConflicts = user.ForceConflicts || h.last.IsOfFlux
 	in := planner.Input{Objects: h.markObjects(), Record: state.RecordOf("", entries), DefaultNamespace: h.key.Namespace}
-	result, err := settings.Plan(ctx, []planner.Input{in})
+	result, err := h.newPlanner(upgrade, user).Plan(ctx, []planner.Input{in})
 	if err != nil {
 		return nil, err
 	}
@@ -188,29 +218,22 @@ func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Po
 
 // markObjects returns the objects as Helm sends them. crds/ and a created Namespace aren't part of the release.
 func (h *helmPrediction) markObjects() []object.Object {
-	definitions := sets.New(h.result.Releases[0].Definitions...)
 	for _, o := range h.result.Objects {
-		isFromCRDs := kinds.IsDefinition(o.Ref()) && definitions.Has(o.Name())
-		if !isFromCRDs && !o.IfMissing {
+		if !h.isFromCRDs(o) && !o.IfMissing {
+			h.last.Controller.AddLabels(o.Body)
 			h.key.AddMarks(o.Body)
 		}
 	}
 	return h.result.Objects
 }
 
-// placeHooks gives the release's namespace to the changed hooks that need one.
-func (h *helmPrediction) placeHooks(ctx context.Context, p *plan.Plan) {
-	for _, hook := range p.Hooks {
-		mapping, err := h.conn.client.Mapping(ctx, hook.Ref.GroupKind(), "")
-		if err == nil && mapping.Namespaced { // the upgrade may only now define the kind
-			hook.Ref.Namespace = cmp.Or(hook.Ref.Namespace, h.key.Namespace)
-		}
-	}
+func (h *helmPrediction) isFromCRDs(o object.Object) bool {
+	return kinds.IsDefinition(o.Ref()) && slices.Contains(h.release.Definitions, o.Name())
 }
 
 // hideEditedSecrets hides the values of the live Secrets, which no revision has after a rotation by hand.
 func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
-	var live []map[string]any
+	live := slices.Collect(maps.Values(h.hooks.Live))
 	for _, o := range p.Objects {
 		live = append(live, o.Live)
 	}
@@ -229,13 +252,19 @@ func (h *helmPrediction) addRemarks(p *plan.Plan) {
 			"Helm doesn't list release %s, and this plugin has taken over its objects: use plain diff, without --from helm", h.key.Name))
 	case len(h.revisions) == 0:
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
-	case storage.IsPending(h.last.Status):
-		p.Findings.Add(plan.Caution(plan.TypeHelmRelease, "release %s is %s, and Helm refuses an upgrade until that ends", h.key.Name, h.last.Status))
 	}
 	if next := h.result.Releases[0]; next.SkipsCRDs && len(h.revisions) > 0 && next.Chart.Version != h.first.Chart.Version {
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "Helm doesn't upgrade the CRDs in the chart's crds/ folder, so they aren't compared"))
 	}
-	if h.last.Controller.Exists {
+	if key := h.release.DecisiveNull; key != "" {
+		p.Findings.Add(plan.NotChecked(plan.TypeHelmRelease,
+			"not checked: what Helm 3 renders for release %s. This diff follows Helm 4, which treats the null at %s differently", h.key.Name, key))
+	}
+	switch {
+	case h.last.IsOfFlux:
+		p.Findings.Add(plan.Note(plan.TypeHelmRelease,
+			"%s owns release %s, so the diff shows an upgrade by Flux. Flux would undo one with Helm", h.last.Controller, h.key.Name))
+	case h.last.Controller.Exists:
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "%s owns release %s, and would undo an upgrade with Helm", h.last.Controller, h.key.Name))
 	}
 }

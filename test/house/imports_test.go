@@ -71,7 +71,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
 	"plugin/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/view":      {"plugin/cluster", "plugin/object/fields", "plugin/readiness", "plugin/cluster/pods", "plugin/plan", "plugin/plan/prune"},
-	"plugin/plan/effects":   {"plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
+	"plugin/plan/effects":   {"plugin/helm", "plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/handover":  {"plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/prune":     {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	// Waiting knows no cluster, graph or record. Only its observer reads.
@@ -96,6 +96,7 @@ var mayImport = map[string][]string{
 	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
 	"plugin/run/preflight": {"plugin/build", "plugin/host", "plugin/plan", "plugin/state", "plugin/target"},
 	"plugin/run/journal":   {"plugin/apply", "plugin/build/override", "plugin/cluster", "plugin/mask", "plugin/plan", "plugin/readiness", "plugin/state", "plugin/state/history"},
+	"plugin/run/helmcheck": {"plugin/build/chart", "plugin/helm", "plugin/object", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/wait", "plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},

@@ -95,6 +95,9 @@ func (c Capabilities) toHelm() (*common.Capabilities, error) {
 		return nil, fmt.Errorf("version of Kubernetes %q: %w", version, err)
 	}
 	capabilities.KubeVersion = *parsed
+	if c.IsLiteral {
+		capabilities.KubeVersion = common.KubeVersion{Version: version, Major: c.Major, Minor: c.Minor}
+	}
 	if c.APIVersions != nil {
 		capabilities.APIVersions = slices.Clone(c.APIVersions)
 	}
@@ -108,7 +111,7 @@ func checkRequirements(c *helmchart.Chart, capabilities *common.Capabilities) er
 	if strings.EqualFold(c.Metadata.Type, "library") {
 		return errors.New("a library chart (type in Chart.yaml) can't be installed")
 	}
-	if err := fitKubeVersion(c.Metadata.KubeVersion, capabilities.KubeVersion); err != nil {
+	if err := fitKubeVersion(c.Metadata.KubeVersion, capabilities.KubeVersion.Version); err != nil {
 		return err
 	}
 	var missing []string
@@ -134,22 +137,27 @@ func (e *MissingError) Error() string {
 }
 
 // fitKubeVersion ignores the vendor's suffix: v1.36.3-gke.100 counts as 1.36.3.
-func fitKubeVersion(wanted string, found common.KubeVersion) error {
+func fitKubeVersion(wanted, version string) error {
 	if wanted == "" {
 		return nil
 	}
-	constraint, err := semver.NewConstraint(wanted)
-	if err != nil {
+	if _, err := semver.NewConstraint(wanted); err != nil {
 		return fmt.Errorf("kubeVersion in Chart.yaml: wanted a version constraint, found %q", wanted)
 	}
-	version, err := semver.NewVersion(found.String())
+	parsed, err := common.ParseKubeVersion(version)
 	if err != nil {
-		return fmt.Errorf("version of Kubernetes %q: %w", found.Version, err)
+		return fmt.Errorf("version of Kubernetes %q: %w", version, err)
 	}
-	if !constraint.Check(version) {
-		return fmt.Errorf("kubeVersion in Chart.yaml: wanted Kubernetes %s, found %s", wanted, found.Version)
+	if !chartutil.IsCompatibleRange(wanted, parsed.String()) {
+		return fmt.Errorf("kubeVersion in Chart.yaml: wanted Kubernetes %s, found %s", wanted, version)
 	}
 	return nil
+}
+
+// AcceptsExactly reports whether helm upgrade accepts a server's version for the chart. Helm takes a vendor's suffix
+// for a pre-release, which only a constraint such as >=1.29.0-0 allows.
+func (m Metadata) AcceptsExactly(version string) bool {
+	return m.KubeVersion == "" || chartutil.IsCompatibleRange(m.KubeVersion, version)
 }
 
 // checkSubchartNames refuses two sub-charts with the same name. One would hide the other at

@@ -55,6 +55,11 @@ type Capabilities struct {
 	// KubeVersion is the version of the cluster, including a vendor's suffix
 	// ("v1.36.3-gke.100"). "" means DefaultKubeVersion.
 	KubeVersion string
+	// Major and Minor are as the server reports them, such as "34+". They only count with IsLiteral.
+	Major, Minor string
+	// IsLiteral passes the server's version to the chart unchanged, as helm upgrade does. Otherwise it is parsed, as
+	// for helm template --kube-version.
+	IsLiteral bool
 	// APIVersions are the APIs that the cluster serves, such as "apps/v1" and
 	// "apps/v1/Deployment". nil means Helm's default list.
 	APIVersions []string

@@ -170,10 +170,13 @@ func (p *prober) keepsOutput(ctx context.Context, paths [][]string, edit func(pa
 		return false
 	}
 	r := p.request
-	r.Values = object.Copy(r.Values)
+	r.Values = MergeValues(nil, r.Values)
 	for _, path := range paths {
 		parent := r.Values
 		for _, key := range path[:len(path)-1] {
+			if parent[key] == nil {
+				parent[key] = map[string]any{}
+			}
 			parent, _ = parent[key].(map[string]any)
 		}
 		edit(parent, path[len(path)-1])

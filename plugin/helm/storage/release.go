@@ -25,12 +25,16 @@ type Release struct {
 	Objects []object.Object
 	// ServerSide reports whether Helm applied them server-side. Helm then owns their fields.
 	ServerSide bool
+	// IsOfHelm3 is set if Helm 3 has written the revision, also as the library of another program.
+	IsOfHelm3 bool
+	// IsOfFlux is set if Flux has written the revision.
+	IsOfFlux bool
 	// Revision is Helm's number, and Status its word, such as deployed or failed.
 	Revision int
 	Status   string
-	// Time is zero if it is unknown.
-	Time  time.Time
-	Chart Chart
+	// Time is the start of the deployment, and UninstallTime that of an uninstallation. Each is zero if it is unknown.
+	Time, UninstallTime time.Time
+	Chart               Chart
 	// Values are those that the user has given to Helm. They may be secret.
 	Values map[string]any
 	// Defaults are the values of the chart, and Hooks the objects of its hooks, with their templates as origins.
@@ -93,6 +97,7 @@ type storedRelease struct {
 	Info        struct {
 		Status       string `json:"status"`
 		LastDeployed string `json:"last_deployed"`
+		Deleted      string `json:"deleted"`
 		Description  string `json:"description"`
 	} `json:"info"`
 	Chart struct {
@@ -124,6 +129,7 @@ func decode(stored *unstructured.Unstructured) (Release, error) {
 		Namespace:   cmp.Or(content.Namespace, stored.GetNamespace()),
 		Objects:     objects,
 		ServerSide:  content.ApplyMethod == "ssa",
+		IsOfHelm3:   content.ApplyMethod == "",
 		Chart:       content.Chart.Metadata,
 		Values:      content.Config,
 		Defaults:    content.Chart.Values,
@@ -133,7 +139,9 @@ func decode(stored *unstructured.Unstructured) (Release, error) {
 		Status:      chooseStatus(content.Info.Status, stored.GetLabels()[helm.StatusLabel]),
 		Time:        deployed.UTC().Truncate(time.Second),
 	}
+	release.UninstallTime, _ = time.Parse(time.RFC3339, content.Info.Deleted) // zero if Helm left it empty
 	release.Controller = findController(stored, release)
+	release.IsOfFlux = release.Controller.IsFlux || isWrittenByFlux(stored)
 	return release, nil
 }
 
@@ -154,7 +162,10 @@ func findController(stored *unstructured.Unstructured, r Release) helm.Controlle
 	if owners := stored.GetOwnerReferences(); len(owners) > 0 {
 		return helm.Controller{Exists: true, Kind: owners[0].Kind, Namespace: stored.GetNamespace(), Name: owners[0].Name}
 	}
-	isOfFlux := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == helm.FluxManager }
 	isElsewhere := r.Namespace != stored.GetNamespace() // the program helm can't do that
-	return helm.Controller{Exists: isElsewhere || slices.ContainsFunc(stored.GetManagedFields(), isOfFlux)}
+	return helm.Controller{Exists: isElsewhere || isWrittenByFlux(stored)}
+}
+
+func isWrittenByFlux(stored *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(stored.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Manager == helm.FluxManager })
 }

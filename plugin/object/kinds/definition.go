@@ -33,3 +33,14 @@ func ReadDefinition(body map[string]any) Definition {
 
 // IsNamespaced reports whether objects of the defined kind live in a namespace.
 func (d Definition) IsNamespaced() bool { return d.Scope == "Namespaced" }
+
+// ListServedKinds returns the kind of a CustomResourceDefinition in each version that it serves.
+func ListServedKinds(definition map[string]any) (served []schema.GroupVersionKind) {
+	kind := ReadDefinition(definition).GroupKind
+	for _, version := range fields.MapsAt(fields.MapAt(definition, "spec"), "versions") {
+		if version["served"] == true {
+			served = append(served, kind.WithVersion(fields.TextAt(version, "name")))
+		}
+	}
+	return served
+}

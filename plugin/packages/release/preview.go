@@ -9,6 +9,7 @@ import (
 	"helm.sh/helm/v4/pkg/release/common"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -64,10 +65,10 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 		u.merge(merged, st, due)
 	}
 	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
-	hooks := map[object.Ref]map[string]any{}
+	var hooks []plan.HookRun
 	for _, p := range u.arranged.parts {
 		if p.hook != nil && p.rules.During(u.action()) {
-			hooks[p.object.Ref()] = p.object.Body
+			hooks = append(hooks, plan.HookRun{Hook: helm.Hook{Object: p.object}, Ref: p.object.Ref()})
 		}
 	}
 	finder := effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}

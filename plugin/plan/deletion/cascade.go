@@ -51,11 +51,23 @@ func describeCascades(ctx context.Context, c *check) {
 		c.censuses[o] = found
 		o.Dependents = append(o.Dependents, found.dependents...)
 		o.Owned = found.owned
+		o.Contents = listContents(o, c.cascades[o])
 		text := c.describeContents(o, found)
 		if text != "" {
 			o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))
 		}
 	}
+}
+
+// listContents returns the data in a Namespace or a definition.
+func listContents(o *plan.Object, taken cascade) plan.Contents {
+	contents := plan.Contents{IsPartial: taken.isPartial}
+	for _, m := range taken.members {
+		if !m.isOwned && (kinds.IsDefinition(o.Ref) || isLastingClaim(m)) {
+			contents.Objects = append(contents.Objects, m.ref)
+		}
+	}
+	return contents
 }
 
 // count adds one member of an object's cascade to its census.

@@ -34,22 +34,36 @@ func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (re
 	case o.Ref.Kind == kinds.PersistentVolume.Kind && fields.TextAt(o.Live, "status", "phase") == "Bound":
 		return "a claim is bound to it", nil
 	}
-	// The hook may run before any other change, so all other objects count as they are.
-	alone := *o
+	c, alone := g.walkHook(ctx, run, o)
+	checkClaims(ctx, c)
+	protected := c.censuses[alone].describeProtected(false)
+	used := findUsage(ctx, c)[alone].describe()
+	run.Findings.Add(c.plan.Findings...)
+	return cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(alone)), c.failures[alone]
+}
+
+// DescribeHook is CheckHook for a deletion that nothing can prevent, because Helm makes it.
+func (g Gate) DescribeHook(ctx context.Context, run *plan.Plan, o *plan.Object) error {
+	c, alone := g.walkHook(ctx, run, o)
+	run.Findings.Add(c.plan.Findings...)
+	return c.failures[alone]
+}
+
+// walkHook gives o its dependents and contents. It returns the check of a plan that only deletes a copy of o. The hook
+// may run before any other change, so all other objects count as they are.
+func (g Gate) walkHook(ctx context.Context, run *plan.Plan, o *plan.Object) (c *check, alone *plan.Object) {
+	alone = new(*o)
 	alone.Desired = object.Object{}
 	alone.SetOp(plan.OpDelete, "")
 	g.Created = nil
 	g.Policy.KeepUsed = false // its Secrets and ConfigMaps are made again
 	g.Policy.PruneDependents = false
-	c := newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{&alone}})
+	c = newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{alone}})
 	walk(ctx, c)
 	describeCascades(ctx, c)
-	checkClaims(ctx, c)
-	protected := c.censuses[&alone].describeProtected(false)
-	used := findUsage(ctx, c)[&alone].describe()
-	run.Findings.Add(c.plan.Findings...)
 	o.Dependents = alone.Dependents
-	return cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(&alone)), c.failures[&alone]
+	o.Contents = alone.Contents
+	return c, alone
 }
 
 // explainUsedNamespace returns why a hook's Namespace is in use, or "".
@@ -76,8 +90,11 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 	}
 	users, err := newLosses(g.Pods, &plan.Plan{}).findUsingPods(ctx, o.Ref)
 	if len(users) > 0 {
-		run.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: a hook regenerates %s with other values, and %s",
-			o.Manifest, o.Ref, describeUsers(users)).In(o.Manifest).About(o.Ref))
+		text := "a hook regenerates " + o.Ref.String() + " with other values, and " + describeUsers(users)
+		if o.Manifest != "" { // a prediction of Helm has none
+			text = "manifest " + o.Manifest + ": " + text
+		}
+		run.Findings.Add(plan.Note(plan.TypeHook, "%s", text).In(o.Manifest).About(o.Ref))
 	} else if err != nil {
 		run.Findings.Add(plan.NotChecked(plan.TypeHook,
 			"not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref).About(o.Ref))

@@ -173,7 +173,7 @@ func (s *linkSearch) mayAppear(pair linkPair, old view.Backend) bool {
 	o := s.FindPlanned(l.Target)
 	isAwaited := o != nil && o.Op == plan.OpExists
 	switch {
-	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || isAwaited || s.creators.isDeclared(l.Target):
+	case kinds.IsInjected(l.Target) || s.lastingHooks[l.Target] != nil || isAwaited || s.creators.isDeclared(l.Target):
 		return true
 	case o != nil:
 		return false

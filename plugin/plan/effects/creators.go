@@ -58,22 +58,32 @@ func newCreators(w *world) *creators {
 // mayCreate reports whether something in the run may still meet a need. holder is the object that
 // lacks the key, or nil. isNew is set if the workload didn't have the need before.
 func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
-	// Controllers fill empty objects, and objects whose annotations name the key.
-	if holder != nil && isFilledByController(holder, n) {
-		return true
-	}
-	if holder == nil && c.index().reflected[object.Ref{Kind: n.ref.Kind, Name: n.ref.Name}] {
+	if c.isLeftToController(n, holder) {
 		return true
 	}
 	q := question{n.ref, holder == nil, isNew}
 	found, _ := c.answers.Get(q, func() (bool, error) { // it has no errors
-		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
-		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) ||
-			(q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator)), nil
+		return c.hasCreator(q, func(object.Ref) bool { return true }), nil
 	})
 	return found
 }
 
+// isLeftToController reports whether a controller fills the holder of a key, or copies a missing object.
+func (c *creators) isLeftToController(n need, holder map[string]any) bool {
+	if holder != nil {
+		return isFilledByController(holder, n)
+	}
+	return c.index().reflected[object.Ref{Kind: n.ref.Kind, Name: n.ref.Name}]
+}
+
+// hasCreator reports whether one of the objects that count may create the wanted one.
+func (c *creators) hasCreator(q question, counts func(object.Ref) bool) bool {
+	isCreator := func(ref object.Ref) bool { return counts(ref) && c.isCreator(ref, q) }
+	return slices.ContainsFunc(c.index().findByName(q.wanted), isCreator) ||
+		(q.isMissing && slices.ContainsFunc(c.listGranted(q.wanted), isCreator))
+}
+
+// isFilledByController is true for empty objects, and for objects whose annotations name the key.
 func isFilledByController(holder map[string]any, n need) bool {
 	return len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 ||
 		holder["type"] == "kubernetes.io/service-account-token" ||

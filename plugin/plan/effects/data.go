@@ -28,6 +28,10 @@ func findDataLoss(ctx context.Context, w *world) []finding {
 			out = append(out, w.checkApplication(ctx, c)...)
 			continue
 		}
+		if w.plan.IsOfHelm {
+			out = append(out, w.checkUnguardedData(ctx, c)...)
+			continue
+		}
 		for _, claim := range c.ListLostClaims() {
 			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
 		}

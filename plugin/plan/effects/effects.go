@@ -45,7 +45,7 @@ func allChecks() []effectType {
 	return []effectType{
 		{"data", combine(findDataLoss, findUnmountedClaims, findOtherWriters)},
 		{"endpoints", combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
-		{"missing-reference", findMissingReferences},
+		{"missing-reference", combine(findMissingReferences, findStalledHooks)},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
 		{"host", combine(findLostHosts, findDeletedGivers)},
@@ -84,15 +84,15 @@ type Finder struct {
 	Pods *pods.Reader
 	// ComparesFiles is set if the plan has older files in place of live objects.
 	ComparesFiles bool
-	// Hooks are the objects that the hooks of charts create during the run.
-	Hooks map[object.Ref]map[string]any
+	// Hooks are those of charts that run. The hooks of one release must be in their order.
+	Hooks []plan.HookRun
 	// Unselected are the objects of the other manifests in the files.
 	Unselected []object.Object
 }
 
 // Find returns the effects of a plan, warnings first. The result is incomplete if ctx has ended.
 func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
-	if !slices.ContainsFunc(p.Objects, view.IsChange) && len(p.HookDeletions) == 0 {
+	if !slices.ContainsFunc(p.Objects, view.IsChange) && len(p.HookDeletions)+len(f.Hooks) == 0 {
 		return nil
 	}
 	w := newWorld(f, p)

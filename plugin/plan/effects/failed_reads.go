@@ -17,6 +17,7 @@ func runCheck(ctx context.Context, shared *world, check effectType) []finding {
 	found := check.find(ctx, &w)
 	gaps := w.Gaps()
 	switch {
+	case len(w.ListChanges()) == 0: // only hooks run, and their check reports its own errors
 	case gaps.Failed != nil && !slices.ContainsFunc(found, func(f finding) bool { return f.hasFailed }):
 		return append(found, w.reportGap(check.name, gaps.Failed))
 	case gaps.Forbidden != nil && !slices.ContainsFunc(found, func(f finding) bool { return len(f.errs) > 0 }):

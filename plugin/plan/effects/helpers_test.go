@@ -16,13 +16,13 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -33,6 +33,9 @@ type scenario struct {
 	edits []string
 	// added is new in the files. others only exist in the cluster.
 	added, others, hooks string
+	// isOfHelm makes the plan a prediction of Helm. editPlan adds what only the planner knows.
+	isOfHelm bool
+	editPlan func(*plan.Plan)
 	// replaces turns updates into replacements.
 	replaces bool
 	// comparesFiles leaves out the cluster. isStuck gives workloads Pods of an earlier template.
@@ -153,9 +156,17 @@ func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 			o.SetOp(plan.OpReplace, "")
 		}
 	}
-	stub, hooks := &stubCluster{scenario: s, objects: append(live, parse(t, s.others)...)}, view.Bodies{}
+	p.IsOfHelm = s.isOfHelm
+	if s.editPlan != nil {
+		s.editPlan(p)
+	}
+	stub := &stubCluster{scenario: s, objects: append(live, parse(t, s.others)...)}
+	var hooks []plan.HookRun
 	for _, o := range parse(t, s.hooks) {
-		hooks[o.Ref()] = o.Body
+		hook, _, _ := helm.ReadHook(o)
+		hook.Object = o
+		event := helm.Event(o.Annotation(helm.HookAnnotation))
+		hooks = append(hooks, plan.HookRun{Hook: hook, Ref: o.Ref(), Event: event, IsLost: hook.Deletes(helm.OnSuccess)})
 	}
 	reader := pods.NewReader(stub)
 	if s.handsOver {

@@ -79,8 +79,10 @@ func (w *world) readNeedsAhead(ctx context.Context) {
 	})
 }
 
-// isProvided reports whether the cluster or a hook creates an object.
-func (w *world) isProvided(ref object.Ref) bool { return kinds.IsInjected(ref) || w.hooks[ref] != nil }
+// isProvided reports whether the cluster or a hook creates an object that stays.
+func (w *world) isProvided(ref object.Ref) bool {
+	return kinds.IsInjected(ref) || w.lastingHooks[ref] != nil
+}
 
 // checkNeeds returns one finding for all missing objects and keys of a workload.
 func (w *world) checkNeeds(ctx context.Context, c *view.Change) []finding {

@@ -109,7 +109,7 @@ func (w *world) describeMissingClass(ctx context.Context, c *view.Change) (strin
 		if err != nil {
 			return "", err
 		}
-		if class != nil || w.hooks[ref] != nil {
+		if class != nil || w.lastingHooks[ref] != nil {
 			continue
 		}
 		volumes, err := w.ListAfter(ctx, kinds.PersistentVolume, "")
@@ -144,5 +144,5 @@ func (w *world) mayGetService(ref object.Ref) bool {
 	if o != nil {
 		return !o.IsRemovedFromFiles() && !w.omitted[o]
 	}
-	return w.hooks[ref] != nil || w.creators.isDeclared(ref) || w.creators.mayCreate(need{ref: ref}, nil, true)
+	return w.lastingHooks[ref] != nil || w.creators.isDeclared(ref) || w.creators.mayCreate(need{ref: ref}, nil, true)
 }

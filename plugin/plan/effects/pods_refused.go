@@ -78,7 +78,7 @@ func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
 		return nil
 	case lacksAccount(text) && w.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
 		err = errors.New("its ServiceAccount doesn't exist yet")
-	case lacksAccount(text) && w.hooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
+	case lacksAccount(text) && w.lastingHooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
 	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
 		return []finding{notChecked(c.Ref, refusedPods, err)}
@@ -107,7 +107,7 @@ func (w *world) findJudge(c *view.Change, answer string) (judge string, isStale 
 		return "an admission policy", w.changesPolicy || (home != nil && home.DiffersAt("metadata", "labels"))
 	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
 		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.After), func(l links.Link) bool {
-			return l.Use == links.AsClass && (w.Creates(l.Target) || w.hooks[l.Target] != nil)
+			return l.Use == links.AsClass && (w.Creates(l.Target) || w.lastingHooks[l.Target] != nil)
 		})
 	case has(" per Container is ", " per Pod is ", "must specify"):
 		return "a LimitRange or ResourceQuota", changes(kinds.LimitRange) || changes(kinds.ResourceQuota)

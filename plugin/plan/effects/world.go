@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 func newRef(kind schema.GroupKind, namespace, name string) object.Ref {
@@ -31,8 +32,10 @@ type world struct {
 	cluster    Cluster
 	pods       *pods.Reader
 	plan       *plan.Plan
-	hooks      view.Bodies
 	unselected []object.Object
+	// hookRuns is Finder.Hooks. hooks has their objects, and lastingHooks those that exist after the run.
+	hookRuns            []plan.HookRun
+	hooks, lastingHooks view.Bodies
 	// comparesFiles is Finder.ComparesFiles.
 	comparesFiles bool
 
@@ -64,7 +67,9 @@ func newWorld(f Finder, p *plan.Plan) *world {
 		cluster:        f.Cluster,
 		pods:           f.Pods,
 		plan:           p,
-		hooks:          f.Hooks,
+		hookRuns:       f.Hooks,
+		hooks:          plan.IndexHooks(f.Hooks),
+		lastingHooks:   plan.IndexHooks(slice.Reject(f.Hooks, func(h plan.HookRun) bool { return h.IsLost })),
 		comparesFiles:  f.ComparesFiles,
 		omitted:        map[*plan.Object]bool{},
 		reservedClaims: map[object.Ref]bool{},

@@ -64,7 +64,12 @@ func newCreateError(s *subject, err error) error {
 	if len(causes) == 0 {
 		e.Lines = []string{locate(s.Object, nil, quoteServer(s, apierror.Message(err)))}
 	}
-	e.Lines[len(e.Lines)-1] += apierror.Advice(err, s.Send)
+	advice := apierror.Advice(err, s.Send)
+	isReleaseHome := s.planner.Helm != nil && s.planner.Helm.Release.Namespace == s.Ref.Namespace
+	if isReleaseHome && apierror.IsNamespaceMissing(err) { // Helm can't install a release's namespace from its chart
+		advice = ": check its name, or use --create-namespace"
+	}
+	e.Lines[len(e.Lines)-1] += advice
 	return e
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
@@ -17,19 +16,23 @@ import (
 // HelmUpgrade has the facts about a release that decide what helm upgrade --install does.
 type HelmUpgrade struct {
 	Release helm.Key
+	// FieldManager is the name under which the release is written.
+	FieldManager string
 	// Deployed has the objects of the revision that Helm starts from, as the chart has rendered them.
 	Deployed map[object.Ref]map[string]any
 	// IsServerSide makes Helm apply each object. Otherwise it sends patches, which have no conflicts.
 	IsServerSide bool
 	// HasLaterRevisions is set if a failed run may have written other objects than Deployed.
 	HasLaterRevisions bool
+	// KeepMarks says for each object that an early hook writes whether it then has Helm's keep annotation.
+	KeepMarks map[object.Ref]bool
 }
 
 // NewHelmPolicy returns the policy that predicts Helm. It takes the choices that Helm has too from user.
 func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
 	return Policy{
 		Helm:           &upgrade,
-		FieldManager:   helm.Owner,
+		FieldManager:   upgrade.FieldManager,
 		ForceConflicts: user.ForceConflicts,
 		Prune:          true,
 		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
@@ -67,18 +70,20 @@ func findDeployed(_ context.Context, s *subject) error {
 	return nil
 }
 
-// refuseForHelm gives the reasons for which Helm fails at an object.
+// refuseForHelm notes why Helm fails at an object.
 func refuseForHelm(_ context.Context, s *subject) error {
-	release := s.planner.Helm.Release
-	isNewToRelease := !s.recorded && release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/
+	upgrade := s.planner.Helm
+	isDeployed := s.recorded && upgrade.Deployed[s.Ref]["apiVersion"] == s.Desired.Body["apiVersion"]
+	isChecked := !isDeployed && upgrade.Release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/ and hooks
 	switch {
-	case isNewToRelease && !release.HasMarked(s.Live):
-		s.SetOp(plan.OpRefuse, "Helm fails, because the object exists and doesn't belong to release "+release.Name)
-		s.Remedy = ""
+	case isChecked && !upgrade.Release.HasMarked(s.Live):
+		s.SetOp(plan.OpRefuse, "the object doesn't belong to release "+upgrade.Release.Name)
+		s.HelmFailure = plan.ForeignToHelm
 	case s.Op == plan.OpRefuse:
-		s.Reason = "Helm fails with a conflict, unless it gets --force-conflicts"
+		s.Reason = "another manager owns a field that Helm changes"
+		s.HelmFailure = plan.ConflictForHelm
 	case s.Op == plan.OpBlocked:
-		s.Reason = "Helm fails: " + s.Reason
+		s.HelmFailure = plan.ImmutableForHelm
 	}
 	return nil
 }
@@ -94,19 +99,23 @@ func completeForHelm(ctx context.Context, d *draft) error {
 		s.Handover = plan.Handover{}
 	}
 	listManifests(d)
-	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{}})
+	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{d.planner.Helm.KeepMarks}})
 	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	checkDeletions(ctx, d)
 	return nil
 }
 
-// keptByHelm keeps the live objects with Helm's annotation.
-type keptByHelm struct{}
+// keptByHelm keeps the objects that have Helm's annotation when Helm wants to delete them.
+type keptByHelm struct{ afterHooks map[object.Ref]bool }
 
 func (keptByHelm) Name() string { return "resource-policy" }
 
 func (f keptByHelm) Keep(c prune.Candidate) *prune.Kept {
-	if fields.TextAt(c.Live, "metadata", "annotations", helm.ResourcePolicyAnnotation) != "keep" {
+	isMarked, isHook := f.afterHooks[c.Ref]
+	if !isHook {
+		isMarked = helm.HasKeepMark(c.Live)
+	}
+	if !isMarked {
 		return nil
 	}
 	return &prune.Kept{Filter: f.Name(), Reason: "Helm keeps it because of " + helm.ResourcePolicyAnnotation}

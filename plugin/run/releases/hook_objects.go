@@ -2,36 +2,45 @@ package releases
 
 import (
 	"cmp"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// ListHookObjects returns the objects that the hooks around a plan create.
-func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
-	out := map[object.Ref]map[string]any{}
+// ListHookRuns returns the hooks that run around a plan. Those of one release are in their order.
+func (s Set) ListHookRuns(current *plan.Plan) (runs []plan.HookRun) {
 	for _, r := range s.ToHook(current) {
 		result, _ := s.findResult(r.manifest)
-		maps.Copy(out, r.ListHookObjects(cmp.Or(result.DefaultNamespace, r.RunNamespace)))
+		for _, h := range r.ListRuns(cmp.Or(result.DefaultNamespace, r.RunNamespace)) {
+			strategy, err := rules.StrategyOf(h.Object.Body)
+			h.IsDetached = err == nil && strategy.NoWait // the hook itself reports an invalid annotation
+			runs = append(runs, h)
+		}
 	}
-	return out
+	return runs
 }
 
-// ListHookObjects returns the objects of the hooks that run. namespace is that of objects without one.
-func (r Hooked) ListHookObjects(namespace string) map[object.Ref]map[string]any {
-	out := map[object.Ref]map[string]any{}
-	for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
-		ref := hookRef(h, namespace)
-		if strings.HasPrefix(ref.Kind, "ClusterRole") {
-			ref.Namespace = ""
+// ListRuns returns the hooks of both events in their order. namespace is that of objects without one.
+func (r Hooked) ListRuns(namespace string) (runs []plan.HookRun) {
+	for _, event := range []helm.Event{r.before, r.after} {
+		for _, h := range r.hooksAt(event) {
+			ref := hookRef(h, namespace)
+			if links.IsClusterScoped(ref.GroupKind()) {
+				ref.Namespace = ""
+			}
+			runs = append(runs, plan.HookRun{
+				Hook:     h,
+				Ref:      ref,
+				Manifest: r.manifest,
+				Release:  r.Name,
+				Event:    event,
+				IsLost:   h.Deletes(helm.OnSuccess),
+			})
 		}
-		out[ref] = h.Object.Body
 	}
-	return out
+	return runs
 }
 
 // VisitHooks calls a function once for each hook that the releases run, until it fails.

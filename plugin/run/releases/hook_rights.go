@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// mayHookDelete reports whether the manifest gives a Pod of a release's first hooks the right to delete an object.
-func (s Set) mayHookDelete(r Hooked, o *plan.Object) bool {
-	built, _ := s.findResult(r.manifest)
-	all := slices.Clone(built.Objects)
+// MayHookDelete reports whether a Pod of the release's first hooks has the permission to delete an object. It searches
+// the hooks and the other objects of the manifest for roles.
+func (r Hooked) MayHookDelete(objects []object.Object, o *plan.Object) bool {
+	all := slices.Clone(objects)
 	var accounts []string
 	for _, h := range r.hooksAt(r.before) {
 		all = append(all, h.Object)

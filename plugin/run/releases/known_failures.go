@@ -111,9 +111,10 @@ func (s Set) findBlockedWorkload(current *plan.Plan, r Hooked) *plan.Object {
 	if r.before != helm.PreUpgrade || len(r.hooksAt(r.before)) == 0 {
 		return nil
 	}
+	built, _ := s.findResult(r.manifest)
 	for _, o := range current.Objects {
 		isBlocked := o.Manifest == r.manifest && isRefused(o) && !o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref)
-		if isBlocked && contains(r.Release, o.Ref) && !s.mayHookDelete(r, o) {
+		if isBlocked && contains(r.Release, o.Ref) && !r.MayHookDelete(built.Objects, o) {
 			return o
 		}
 	}
