@@ -16,7 +16,8 @@
 // TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the lives of random
 // charts with Helm's. It uses the same seed, and TAZUNA_TEST_CHARTS is its number of charts.
 // Before each upgrade, it checks diff --from helm. TestHelmDiffOracle does that after edits by hand.
-// TestHelmOracleUnderAdmission does the same for moves of hosts and node ports.
+// TestHelmOracleUnderAdmission does the same for moves of hosts and node ports. All of them also run the job of the
+// guide "Keep Helm", and TestHelmJobOracle runs it before upgrades that fail or delete data.
 //
 // Scripts run concurrently, and fifty of them share a control plane. Each has its own name $ID, which
 // consists of the script's name and four random characters. Everything outside its namespace $NS must

@@ -1,6 +1,9 @@
 package e2e
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // The guides share one cluster with the other documents, so each guide has its own namespaces.
 const (
@@ -161,6 +164,15 @@ kubectl tazuna rollback web -e prod --yes`,
 		},
 		"docs/recipes.md": {
 			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings,
+		},
+		"docs/guides/keep-helm.md": {
+			env: asOnTerminal(),
+			prepare: inProd + "bakery\n" + webChart + `helm install web ./chart
+helm upgrade web ./chart --set replicas=2 --wait
+kubectl set env deployment/web TIMEOUT=10s
+kubectl rollout status deployment/web --timeout 2m
+echo '{replicas: 2, timeout: 10s, tag: 1.1.0}' >prod.yaml`,
+			patience: time.Minute, // until the old Pods have ended
 		},
 		"docs/guides/previews.md":      {env: asOnTerminal(), prepare: inProd + "site\n" + webChart},
 		"docs/guides/one-namespace.md": {env: asOnTerminal(), prepare: inProd + "team\n" + threeConfigMaps},

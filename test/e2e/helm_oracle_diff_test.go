@@ -149,7 +149,7 @@ type predictedObject struct {
 	Differences               []struct{ Path, Verdict string }
 }
 
-// checkHelmDiff runs diff --from helm, and then Helm. Helm must change exactly the shown objects and fields, or fail
+// checkHelmDiff runs diff --from helm, the job of the guide, and then Helm. Helm must change exactly the shown objects and fields, or fail
 // with exactly the shown conflicts.
 func (p *player) checkHelmDiff(t *testing.T, namespace string, flags []string, runHelm func() result) result {
 	t.Helper()
@@ -157,7 +157,7 @@ func (p *player) checkHelmDiff(t *testing.T, namespace string, flags []string, r
 	diff := p.tazuna(t, append([]string{"diff", p.namespace, "--from", "helm", "--chart", p.chart, "-o", "json", "--show-secrets"}, flags...)...)
 	var shown struct{ Objects, Hooks []predictedObject }
 	require.NoError(t, json.Unmarshal([]byte(diff.stdout), &shown), diff.stderr)
-	done := runHelm()
+	_, done := p.checkGuideJob(t, flags, runHelm)
 	after := p.readReleased(t, namespace)
 
 	predicted := map[string][]string{}
