@@ -21,6 +21,9 @@ func (o Options) Comment(d plan.Difference) string {
 	case plan.VerdictServer:
 		return "by the server"
 	case plan.VerdictRelease:
+		if len(d.Authors) == 0 {
+			return "not in the files, but the server's default"
+		}
 		return "not in the files, but kept by " + FormatManagers(d.Authors)
 	case plan.VerdictIneffective:
 		return "the server undoes this value"

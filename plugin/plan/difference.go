@@ -18,7 +18,7 @@ const (
 	VerdictChange      FieldVerdict = "change"      // the files have a new value
 	VerdictDrift       FieldVerdict = "drift"       // the applied value was changed in the cluster
 	VerdictRemove      FieldVerdict = "remove"      // removed from the files, no other owner
-	VerdictRelease     FieldVerdict = "release"     // removed from the files, another manager keeps it
+	VerdictRelease     FieldVerdict = "release"     // removed from the files, but another manager or a default keeps it
 	VerdictConflict    FieldVerdict = "conflict"    // another manager owns it with another value
 	VerdictServer      FieldVerdict = "server"      // only the server's dry-run changes it
 	VerdictIneffective FieldVerdict = "ineffective" // the server reverts the desired value

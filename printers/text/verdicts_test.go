@@ -43,7 +43,7 @@ func TestComment(t *testing.T) {
 			plan.Difference{Verdict: plan.VerdictRelease, Authors: []compare.Author{operator, edit}},
 			"not in the files, but kept by operator, kubectl-edit",
 		},
-		"release to an unknown manager":    {plan.Difference{Verdict: plan.VerdictRelease}, "not in the files, but kept by another manager"},
+		"release to a default":             {plan.Difference{Verdict: plan.VerdictRelease}, "not in the files, but the server's default"},
 		"ineffective":                      {plan.Difference{Verdict: plan.VerdictIneffective}, "the server undoes this value"},
 		"immutable":                        {plan.Difference{Verdict: plan.VerdictImmutable}, "immutable"},
 		"a removed field needs no comment": {plan.Difference{Verdict: plan.VerdictRemove, Authors: []compare.Author{edit}}, ""},
