@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // This file collects the values that the checks of package preflight take.
@@ -67,9 +66,8 @@ func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
 	for _, item := range f.listOverrides(m.Name) {
 		o.Given = append(o.Given, item.String())
 	}
-	isMissing := func(name string) bool { return len(override.FindMissing([]string{name}, o.Given)) > 0 }
-	o.ChangedKeys = f.releases().FindDroppedValues(m.Name, isMissing)
-	for _, name := range slice.Filter(o.LastRun.Overrides, isMissing) {
+	o.ChangedKeys = f.releases().FindDroppedValues(m.Name, o.Given)
+	for _, name := range override.FindMissing(o.LastRun.Overrides, o.Given) {
 		item := override.ParseName(name)
 		if item.Flag == override.FlagImage && f.explainsImage(m.Name, item.Key) {
 			o.KnownImages.Insert(item.Key)

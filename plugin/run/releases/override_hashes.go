@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -61,10 +60,10 @@ func (s Set) newValueHasher(r build.Release) (hash func(key string) string, isKn
 	}, true
 }
 
-// FindDroppedValues judges the overrides of a manifest's recorded releases for which isMissing is true. For each
-// name, it returns the keys that no flag sets now and whose values change. The result lacks the names that can't
-// be judged.
-func (s Set) FindDroppedValues(manifest string, isMissing func(name string) bool) map[string][]string {
+// FindDroppedValues judges the overrides of a manifest's recorded releases, if one of them isn't given. For each
+// missing name, it returns the keys that no flag sets now and whose values change. The result lacks the names that
+// can't be judged.
+func (s Set) FindDroppedValues(manifest string, given []string) map[string][]string {
 	dropped := map[string][]string{}
 	result, _ := s.findResult(manifest)
 	for _, r := range result.Releases {
@@ -72,7 +71,9 @@ func (s Set) FindDroppedValues(manifest string, isMissing func(name string) bool
 		if last.Overrides == nil || last.Overrides.KeyID != s.hash(nil) {
 			continue
 		}
-		missing := slice.Filter(slices.Collect(maps.Keys(last.Overrides.Hashes)), isMissing)
+		recorded := listRecordedKeys(last.Overrides, s.Records[manifest].LastRun)
+		matcher := override.Matcher{LastKeys: recorded, GivenKeys: r.OverriddenKeys}
+		missing := matcher.FindMissing(slices.Sorted(maps.Keys(recorded)), given)
 		if len(missing) == 0 {
 			continue
 		}
@@ -80,12 +81,29 @@ func (s Set) FindDroppedValues(manifest string, isMissing func(name string) bool
 		if !isKnown {
 			continue
 		}
-		for _, name := range missing {
-			changed := listChangedKeys(last.Overrides.Hashes[name], hash, listOverriddenKeys(r))
+		for name := range recorded {
+			var changed []string
+			if slices.Contains(missing, name) {
+				changed = listChangedKeys(last.Overrides.Hashes[name], hash, listOverriddenKeys(r))
+			}
 			dropped[name] = append(dropped[name], changed...)
 		}
 	}
 	return dropped
+}
+
+// listRecordedKeys returns the keys of each override. A run with a selection adds its files to the earlier ones, so the
+// record may have one file under two paths. The last run names only the newer path.
+func listRecordedKeys(stored *state.OverrideHashes, lastRun state.Run) map[string][]string {
+	keys := map[string][]string{}
+	for name, hashes := range stored.Hashes {
+		isFile := override.ParseName(name).Flag == override.FlagValues
+		isReplaced := isFile && lastRun.Result == state.ResultPartial && !slices.Contains(lastRun.Overrides, name)
+		if !isReplaced {
+			keys[name] = slices.Collect(maps.Keys(hashes))
+		}
+	}
+	return keys
 }
 
 // listChangedKeys returns the sorted keys whose hash differs from the recorded one, except those that a flag sets.

@@ -52,6 +52,6 @@ func TestDroppedValuesAreThoseThatChange(t *testing.T) {
 		"another key can't tell":  {otherKey, map[string][]string{}},
 	} {
 		c.now.Records = recorded
-		assert.Equal(t, c.wanted, c.now.FindDroppedValues("web", func(string) bool { return true }), name)
+		assert.Equal(t, c.wanted, c.now.FindDroppedValues("web", nil), name)
 	}
 }
