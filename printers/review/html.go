@@ -33,6 +33,9 @@ type page struct {
 	Notes   []string
 	Effects []styled
 	Entries []pageEntry
+	// Refusals are the reasons of --fail-on.
+	RefusalTitle string
+	Refusals     []string
 	// Ops, Kinds and Namespaces are the values of the filters.
 	Ops, Kinds, Namespaces []string
 	Style                  template.CSS
@@ -60,13 +63,15 @@ func HTML(r *report.Plan, options printers.Options) error {
 	o.Columns = printers.DefaultColumns
 	hash := sha256.Sum256([]byte(pageScript))
 	data := page{
-		Context:    printers.CleanCell(r.Context),
-		Closing:    closing(r),
-		Notes:      o.documentNotes(r),
-		Effects:    o.effectLines(o.effects),
-		Style:      template.CSS(pageStyle),
-		Script:     template.JS(pageScript),
-		ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
+		Context:      printers.CleanCell(r.Context),
+		Closing:      closing(r),
+		Notes:        o.documentNotes(r),
+		RefusalTitle: refusalTitle,
+		Refusals:     o.listRefusals(r),
+		Effects:      o.effectLines(o.effects),
+		Style:        template.CSS(pageStyle),
+		Script:       template.JS(pageScript),
+		ScriptHash:   base64.StdEncoding.EncodeToString(hash[:]),
 	}
 	data.Entries, err = o.pageEntries(r)
 	if err != nil {

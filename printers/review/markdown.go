@@ -45,6 +45,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
+	head += markdownRefusals(o.listRefusals(r))
 	head += o.markdownEffects(o.effects)
 	var folds []fold
 	notes := o.documentNotes(r)

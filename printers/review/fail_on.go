@@ -1,0 +1,36 @@
+package review
+
+import (
+	"html"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// refusalTitle begins the part of a comment or a page about --fail-on. Their readers don't see the exit code.
+const refusalTitle = "--fail-on will refuse this plan."
+
+// listRefusals returns the reasons for which --fail-on refuses a plan.
+func (o layout) listRefusals(r *report.Plan) (reasons []string) {
+	err := r.CheckFailOn()
+	if err == nil {
+		return nil
+	}
+	for line := range strings.SplitSeq(err.Error(), "\n") {
+		reasons = append(reasons, printers.CleanCell(o.Names.Shorten(line)))
+	}
+	return reasons
+}
+
+// markdownRefusals returns the block of a comment. It is never folded.
+func markdownRefusals(reasons []string) string {
+	if len(reasons) == 0 {
+		return ""
+	}
+	block := "<p><b>" + refusalTitle + "</b></p>\n\n"
+	for _, reason := range reasons {
+		block += "<pre>" + html.EscapeString(reason) + "</pre>\n\n"
+	}
+	return block
+}

@@ -1,0 +1,29 @@
+package review
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+func TestDocumentsSayWhetherFailOnRefusesThePlan(t *testing.T) {
+	for _, view := range []func(*report.Plan, printers.Options) error{Markdown, HTML} {
+		show := func(failOn ...string) string {
+			r := &report.Plan{FailOn: failOn, Effects: []plan.Finding{newEffect(plan.SeverityInfo, "<img>", "restarts")}}
+			r.Effects[0].IsEffect = true
+			var out strings.Builder
+			require.NoError(t, view(r, printers.DefaultOptions(&out)))
+			return out.String()
+		}
+		assert.NotContains(t, show(), "--fail-on")
+		assert.NotContains(t, show(plan.FailOnWarning), "--fail-on")
+		assert.Contains(t, show(plan.RestartEffect), refusalTitle)
+		assert.Contains(t, show(plan.RestartEffect), "Deployment shop/&lt;img&gt; (restart)")
+	}
+}
