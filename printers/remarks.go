@@ -10,8 +10,11 @@ import (
 )
 
 // RemarkLines returns the lines for remarks, with likely mistakes first. It doesn't escape them. Unless listsAll is
-// set, it prints one line for many objects with the same remark.
+// set, it prints one line for many objects with the same remark, and shortens the standing remarks.
 func RemarkLines(remarks plan.Findings, listsAll bool) (lines []string) {
+	if !listsAll {
+		remarks = shortenStanding(remarks)
+	}
 	remarks = slices.Concat(remarks.Mistakes(), remarks.Notes())
 	sharers := map[string][]object.Ref{}
 	for _, f := range remarks {
@@ -32,6 +35,19 @@ func RemarkLines(remarks plan.Findings, listsAll bool) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// shortenStanding leaves out a standing remark if no part of it concerns the run.
+func shortenStanding(remarks plan.Findings) (shortened plan.Findings) {
+	for _, f := range remarks {
+		if f.IsStanding {
+			f.Message = f.ShortMessage
+		}
+		if f.Message != "" {
+			shortened.Add(f)
+		}
+	}
+	return shortened
 }
 
 // cutSubject returns the rest of a message that begins with its object, or else "".

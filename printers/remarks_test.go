@@ -24,3 +24,12 @@ func TestRemarksAreGroupedAndPrintedOnce(t *testing.T) {
 	}, RemarkLines(remarks.Accept([]string{"-dropped-override"}), false))
 	assert.Len(t, RemarkLines(remarks, true), 7)
 }
+
+func TestStandingRemarkOnlyShowsThePartThatConcernsTheRun(t *testing.T) {
+	remark := plan.Note(plan.TypeInput, "a and b are ignored")
+	remark.IsStanding = true
+	assert.Empty(t, RemarkLines(plan.Findings{remark}, false))
+	remark.ShortMessage = "a is ignored"
+	assert.Equal(t, []string{"note: a is ignored"}, RemarkLines(plan.Findings{remark}, false))
+	assert.Equal(t, []string{"note: a and b are ignored"}, RemarkLines(plan.Findings{remark}, true))
+}

@@ -52,9 +52,15 @@ type Finding struct {
 	// IsMove marks the note that an object comes from another manifest. If that manifest is part of the run, a
 	// warning with both names replaces it.
 	IsMove bool `json:"-"`
-	// IsPlainRestart is set for an ordinary rollout. RestartedPods is 0 if their number is unknown.
+	// IsPlainRestart is set for an ordinary rollout. RestartedPods is 0 if their number is unknown. IsRecreate is set if
+	// the workload already had the strategy Recreate.
 	IsPlainRestart bool `json:"-"`
 	RestartedPods  int  `json:"-"`
+	IsRecreate     bool `json:"-"`
+	// IsStanding is set for a fact about the files that each run finds. Without --explain, the views for people show
+	// ShortMessage instead of Message. It has only the part that concerns this run, and may be empty.
+	IsStanding   bool   `json:"-"`
+	ShortMessage string `json:"-"`
 	// Sources are the objects whose values Message may quote. A report doesn't have them.
 	Sources []*Object `json:"-"`
 }

@@ -19,8 +19,8 @@ var ignoredAnnotation = regexp.MustCompile(`^(helm\.sh/hook|argocd\.argoproj\.io
 // maxIgnoredNames limits the annotations and the objects in the warning.
 const maxIgnoredNames = 3
 
-// describeIgnored returns one warning for all hook and order annotations that the plugin doesn't obey, or none.
-func describeIgnored(objects []object.Object) []object.Mistake {
+// DescribeIgnored returns one warning for all hook and order annotations that the plugin doesn't obey, or none.
+func DescribeIgnored(objects []object.Object) []object.Mistake {
 	keys := sets.New[string]()
 	var refs []object.Ref
 	for _, o := range objects {

@@ -9,10 +9,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// Warnings reports rules and annotations that have no effect on these objects. They are misspelt, or are
-// meant for another tool.
+// Warnings reports rules and annotations that have no effect on these objects, usually because they are
+// misspelt.
 func Warnings(c *Config, objects []object.Object) []object.Mistake {
-	return slices.Concat(unusedRules(c, objects), misspelt(objects), describeIgnored(objects))
+	return slices.Concat(unusedRules(c, objects), misspelt(objects))
 }
 
 // unusedRules reports the user's rules that match none of the objects, for example because of a

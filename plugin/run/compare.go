@@ -105,6 +105,7 @@ func (ws *workspace) compare(
 func (c *comparison) completePlan() {
 	c.Plan.Hide(c.ws.liveSecrets)
 	c.Plan.PrependFindings(slices.Concat(c.conn.loader.Findings, c.ws.remarks))
+	narrowIgnoredAnnotations(c.Plan)
 }
 
 // announceKilledRenames plans to finish the renames that an earlier run has begun.

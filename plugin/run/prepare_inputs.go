@@ -152,4 +152,5 @@ func (f *builtFiles) warnAboutRules() {
 		all = append(all, r.Objects...)
 	}
 	f.ws.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.ws.rules, all))
+	f.ws.remarks.Add(noteIgnoredAnnotations(all)...)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -45,4 +46,24 @@ func TestEveryViewShowsEscapedEffects(t *testing.T) {
 		assert.Contains(t, out.String(), want)
 		assert.NotContains(t, out.String(), "\x1b")
 	}
+}
+
+func TestStrategyRecreateIsInTheHeadingEvenIfTheChangeIsShared(t *testing.T) {
+	r := &report.Plan{}
+	for _, name := range []string{"a", "b", "c"} {
+		o := updateOf(name, "old", "new")
+		o.Kind = "Deployment"
+		o.Differences = []plan.Difference{{Path: ".v", At: fieldpath.MakePathOrDie("v"), Verdict: plan.VerdictChange, RestartsPods: true}}
+		restart := newEffect(plan.SeverityInfo, name, "stops all 2 Pods")
+		restart.IsPlainRestart = true
+		restart.IsRecreate = name == "a"
+		restart.RestartedPods = 2
+		r.Objects = append(r.Objects, o)
+		r.Effects = append(r.Effects, restart)
+	}
+	var out strings.Builder
+	require.NoError(t, Review(r, printers.DefaultOptions(&out)))
+	assert.Regexp(t, `(?m)^~ Deployment shop/a .*stops 2 Pods first \(Recreate\)$`, out.String())
+	assert.NotContains(t, out.String(), "shop/b  ")
+	assert.NotContains(t, out.String(), printers.EffectsTitle)
 }

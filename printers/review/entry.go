@@ -42,8 +42,9 @@ type entry struct {
 	attention    attention
 	items        []item
 	drift        int
-	// restartedPods is 0 if their number is unknown.
+	// restartedPods is 0 if their number is unknown. isRecreate is set if they stop before the new ones start.
 	restartedPods int
+	isRecreate    bool
 }
 
 // item is a changed field of an entry. Without a label, it is only a remark.
@@ -182,6 +183,17 @@ func (o layout) newTitle(m printers.Mark, r report.Object) styled {
 	return styled{markPiece(m), {" " + o.Names.Object(printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)), styleName}}
 }
 
+// describeRestart returns a part of a heading. restart is zero if the plan has no such effect.
+func describeRestart(restart plan.Finding) string {
+	switch {
+	case !restart.IsRecreate:
+		return cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")
+	case restart.RestartedPods == 0:
+		return "stops its Pods first (Recreate)"
+	}
+	return "stops " + wording.Count(restart.RestartedPods, "Pod") + " first (Recreate)"
+}
+
 // head sets the first line of an entry.
 func (o layout) head(e *entry, changes []report.Change) {
 	r := e.object
@@ -203,7 +215,8 @@ func (o layout) head(e *entry, changes []report.Change) {
 		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
 			restart := o.restarts[printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)]
 			e.restartedPods = restart.RestartedPods
-			e.facts = append(e.facts, piece{Text: ", " + cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")})
+			e.isRecreate = restart.IsRecreate
+			e.facts = append(e.facts, piece{Text: ", " + describeRestart(restart)})
 		}
 		n := conflicts(r)
 		if n > 0 {

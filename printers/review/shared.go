@@ -29,7 +29,7 @@ func (it item) signature() string {
 }
 
 // share moves the items that many objects have into entries of their own. An update without other
-// items has no entry then, unless that names the event of a hook.
+// items has no entry then, unless that names the event of a hook or the strategy Recreate.
 func (o layout) share(all []entry) []entry {
 	sharers := map[string][]int{}
 	for i, e := range all {
@@ -54,7 +54,7 @@ func (o layout) share(all []entry) []entry {
 		}
 		moved := fieldsIn(e.items) - fieldsIn(own)
 		if moved > 0 {
-			if own == nil && len(e.object.HookEvents) == 0 {
+			if own == nil && len(e.object.HookEvents) == 0 && !e.isRecreate {
 				continue
 			}
 			e.facts = slices.Insert(slices.Clone(e.facts), 1, piece{Text: fmt.Sprintf(" (%d shared)", moved)})

@@ -135,9 +135,9 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
-	// isPlainRestart and restartedPods are those of plan.Finding.
-	isPlainRestart bool
-	restartedPods  int
+	// isPlainRestart, isRecreate and restartedPods are those of plan.Finding.
+	isPlainRestart, isRecreate bool
+	restartedPods              int
 	// errs are the reasons for SeverityNotChecked, and hasFailed and isOptional are those of plan.Finding.
 	errs       []error
 	hasFailed  bool
@@ -216,6 +216,7 @@ func (w *world) newEffect(name string, f finding) plan.Finding {
 	e.Accepted = len(f.causes) > 0
 	e.IsPlainRestart = f.isPlainRestart
 	e.RestartedPods = f.restartedPods
+	e.IsRecreate = f.isRecreate
 	if len(f.errs) > 0 {
 		e.Message += ": " + describeErrors(w.plan.Actor, f.errs)
 	}

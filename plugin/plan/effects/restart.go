@@ -31,8 +31,10 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		isUncounted := w.comparesFiles &&
 			!c.Is(kinds.Pod) &&
 			(c.DiffersAt("spec", "replicas") || object.Field(c.After, "spec", "replicas") == nil)
+		counted := running
 		if isUncounted {
 			all = "all its Pods"
+			counted = 0
 		}
 		_, unavailable := readRollout(c)
 		switch {
@@ -44,7 +46,7 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		case isUncounted && !isRecreated(c) && !stopsAtOnce(running, restarted, unavailable):
 			out = append(out, inform(c.Ref, "restarts its Pods").asPlainRestart(0))
 		case isRecreated(c):
-			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.DiffersAt("spec", "strategy", "type")))
+			out = append(out, describeRecreation(c, all, counted))
 		case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
 			out = append(out, inform(c.Ref, "stops %s before a new one starts", all))
 		case running == 1 && stopsAllPodsFirst(c):
@@ -59,6 +61,17 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		}
 	}
 	return out
+}
+
+// describeRecreation only warns if the strategy is new. pods is 0 if their number is unknown.
+func describeRecreation(c *view.Change, all string, pods int) finding {
+	const format = "stops %s before a new one starts: its strategy is Recreate"
+	if c.DiffersAt("spec", "strategy", "type") {
+		return warn(c.Ref, format, all)
+	}
+	f := inform(c.Ref, format, all).asPlainRestart(pods)
+	f.isRecreate = true
+	return f
 }
 
 func (f finding) asPlainRestart(pods int) finding {

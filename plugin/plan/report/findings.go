@@ -14,6 +14,7 @@ func (b builder) addFindings(r *Plan, findings plan.Findings) {
 	remarks := findings.Remarks().Accept(r.FailOn)
 	for i, f := range remarks {
 		remarks[i].Message = b.masker.Scrub(f.Message)
+		remarks[i].ShortMessage = b.masker.Scrub(f.ShortMessage)
 	}
 	r.SetRemarks(remarks)
 	r.hasOtherDifference = slices.ContainsFunc(remarks, func(f plan.Finding) bool { return f.IsDifference })
