@@ -6,53 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
-
-// warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
-// reads the history of a changed manifest whose last run may be that rollback.
-func warnAboutRolledBackFiles(ctx context.Context, lookup *records.Lookup, p *plan.Plan) {
-	for _, m := range p.Manifests {
-		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
-		followsRollback := m.Record != nil && m.Record.LastRun.Operation == OperationRollback
-		if !followsRollback || !slices.ContainsFunc(p.Objects, differs) {
-			continue
-		}
-		past, err := lookup.ReadHistory(ctx, m.Record)
-		if err != nil {
-			f := plan.NotChecked(plan.TypeUndoneRollback,
-				"manifest %s: not checked: whether the files undo the last rollback: %v", m.Name, err)
-			f.HasFailed = cluster.IsFailedRead(err)
-			p.Findings.Add(f.In(m.Name))
-			continue
-		}
-		timeline := rollback.Timeline(past.ListStarted())
-		if undone, ok := timeline.FindRolledBack(digestFiles(p, m.Name)); ok {
-			p.Findings.Add(plan.Warning(plan.TypeUndoneRollback,
-				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
-				m.Name, undone.Number, timeline.Current().RollbackTo).In(m.Name))
-		}
-	}
-}
-
-// readUndoneAhead starts the reads of warnAboutRolledBackFiles for the files that differ from their record.
-func (f *builtFiles) readUndoneAhead(ctx context.Context) {
-	for _, r := range f.results {
-		rec := f.ws.records[r.Manifest]
-		if rec == nil || rec.LastRun.Operation != OperationRollback || !f.conn.loaded.Selected[r.Manifest] {
-			continue
-		}
-		changes, err := state.Diff(rec, r.Objects, f.ws.hasher)
-		if err == nil && len(changes) > 0 {
-			go f.conn.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
-		}
-	}
-}
 
 // suggestRollbacks returns the commands that undo a failed apply and the failed runs before it, and notes about them.
 func (c *comparison) suggestRollbacks(ctx context.Context, tx *transaction) (commands, notes []string) {

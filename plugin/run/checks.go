@@ -23,7 +23,7 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	f.releases().WarnAboutOthers(p)
 	p.Findings.Add(input.ListUnusedValues(f.results)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
-	warnAboutRolledBackFiles(ctx, f.conn.lookup, p)
+	p.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p)...)
 	replaced := preflight.ListReplaced(p)
 	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {

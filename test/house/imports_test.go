@@ -93,7 +93,7 @@ var mayImport = map[string][]string{
 		"plugin/inspect/cause", "plugin/inspect/difference", "plugin/inspect/facts", "plugin/wait",
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
-	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
+	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan", "plugin/state", "plugin/state/history"},
 	"plugin/run/preflight": {"plugin/build", "plugin/host", "plugin/plan", "plugin/state", "plugin/target"},
 	"plugin/run/journal":   {"plugin/apply", "plugin/build/override", "plugin/cluster", "plugin/mask", "plugin/plan", "plugin/readiness", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},

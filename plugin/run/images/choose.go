@@ -4,15 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -173,9 +170,5 @@ func suggestImageFlag(err error, name, live string) error {
 
 // HasNewOverride reports whether a manifest with overrides has a workload with other images than its record.
 func HasNewOverride(r build.Result, rec *state.Record) bool {
-	return len(r.ReplacedImages) > 0 && slices.ContainsFunc(r.Objects, func(o object.Object) bool {
-		e, _ := rec.Find(o.Ref())
-		isComparable := kinds.IsWorkload(o.Ref()) && e.HasBody()
-		return isComparable && !maps.Equal(override.ListImages(o.Body), override.ListImages(e.LastApplied()))
-	})
+	return len(r.ReplacedImages) > 0 && HasUnrecorded(r.Objects, rec)
 }

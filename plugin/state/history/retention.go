@@ -104,15 +104,16 @@ func (h *History) dropOne() bool {
 // chooseToDrop returns the index of the least useful revision, or -1. The retries of a pipeline must not replace the
 // revisions that a rollback can restore.
 func (h *History) chooseToDrop() int {
-	last, _ := h.Last()
 	lastSuccess := 0
+	lastLeft := 0
 	for _, r := range h.Revisions {
+		lastLeft = cmp.Or(r.RollbackFrom, lastLeft)
 		if !r.HasRunFailed() {
 			lastSuccess = r.Number
 		}
 	}
 	isSpareFailure := func(r Revision) bool {
-		isNeeded := r.RollbackTo > 0 || r.Number == last.RollbackFrom    // they tell which files were rolled back
+		isNeeded := r.RollbackTo > 0 || r.Number == lastLeft             // they tell which files and images were rolled back
 		mayBeUndone := r.Result == Interrupted && r.Number > lastSuccess // by the next run with --atomic
 		return !r.IsGood() && !isNeeded && !mayBeUndone
 	}

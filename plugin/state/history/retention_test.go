@@ -39,3 +39,15 @@ func TestFailedRevisionInheritsFromDroppedOnes(t *testing.T) {
 	w.apply(Done, settings("fixed"))
 	assert.Equal(t, Settings{Replaced: refs}, w.read().Revisions[1].Settings)
 }
+
+func TestFullHistoryKeepsTheFailedRevisionThatTheLastRollbackLeft(t *testing.T) {
+	w := newWorld(t)
+	w.options.MaxRevisions = 4
+	w.apply(Done, settings("first"))
+	w.apply(Done, settings("good"))
+	w.apply(Failed, settings("bad"))
+	_, err := w.run(Revision{Result: Done, RollbackFrom: 3, RollbackTo: 2}, settings("good"))
+	require.NoError(t, err)
+	w.apply(Done, settings("next"))
+	assert.Equal(t, []string{"2 done", "3 failed", "4 done", "5 done"}, w.describe())
+}
