@@ -29,7 +29,7 @@ rules:
   resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations, apiservices, customresourcedefinitions]
   verbs: [list]
 - apiGroups: [networking.k8s.io, node.k8s.io, scheduling.k8s.io, storage.k8s.io]
-  resources: [ingressclasses, runtimeclasses, priorityclasses, storageclasses]
+  resources: [ingresses, ingressclasses, runtimeclasses, priorityclasses, storageclasses]
   verbs: [list]
 - {apiGroups: [gateway.networking.k8s.io], resources: ["*"], verbs: [list]}
 - {apiGroups: [monitoring.coreos.com], resources: [servicemonitors, podmonitors], verbs: [list]}

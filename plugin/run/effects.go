@@ -10,6 +10,7 @@ import (
 
 func (c *comparison) newFinder() effects.Finder {
 	finder := effects.Finder{Cluster: c.conn.client, Pods: c.result.Pods}
+	finder.IsPreview = c.conn.loaded.File.IsPreview(c.conn.loaded.Source.Environment)
 	for _, in := range c.ws.inputs {
 		if in.Unselected {
 			finder.Unselected = append(finder.Unselected, in.Objects...)

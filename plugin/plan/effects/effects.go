@@ -48,7 +48,7 @@ func allChecks() []effectType {
 		{"missing-reference", findMissingReferences},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
-		{"host", combine(findLostHosts, findDeletedGivers)},
+		{"host", combine(findLostHosts, findDeletedGivers, findClaimedHosts)},
 		{"no-node", combine(findUnplacedPods, findOccupiedNodes)},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
@@ -84,6 +84,8 @@ type Finder struct {
 	Pods *pods.Reader
 	// ComparesFiles is set if the plan has older files in place of live objects.
 	ComparesFiles bool
+	// IsPreview is set if the plan is that of a preview.
+	IsPreview bool
 	// Hooks are the objects that the hooks of charts create during the run.
 	Hooks map[object.Ref]map[string]any
 	// Unselected are the objects of the other manifests in the files.

@@ -37,13 +37,15 @@ type scenario struct {
 	replaces bool
 	// comparesFiles leaves out the cluster. isStuck gives workloads Pods of an earlier template.
 	comparesFiles, isStuck bool
+	// isPreview is that of the Finder.
+	isPreview bool
 	// readyPods is the number in the status of each workload.
 	readyPods int64
 	// handsOver plans the handovers first, and noWait is --wait=false.
 	handsOver, noWait bool
-	// refusal answers the dry runs. forbidden is a kind that can't be listed.
-	refusal, forbidden string
-	want               []string
+	// refusal answers the dry runs. forbidden and failing are kinds that can't be listed.
+	refusal, forbidden, failing string
+	want                        []string
 }
 
 // stubCluster lists fixed objects. The scripts effect-*.txtar use a real server.
@@ -69,6 +71,9 @@ func (s *stubCluster) List(_ context.Context, m cluster.Mapping, o cluster.ListO
 	s.record("list " + m.GVK.Kind + " " + o.Namespace)
 	if m.GVK.Kind == s.forbidden {
 		return nil, &cluster.Error{Verb: "list", GroupKind: m.GVK.GroupKind(), Err: apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("User cannot list"))}
+	}
+	if m.GVK.Kind == s.failing {
+		return nil, &cluster.Error{Verb: "list", GroupKind: m.GVK.GroupKind(), Err: apierrors.NewServiceUnavailable("down")}
 	}
 	for _, live := range s.objects {
 		if ref := live.Ref(); ref.GroupKind() == m.GVK.GroupKind() && (o.Namespace == "" || ref.Namespace == o.Namespace) {
@@ -161,7 +166,7 @@ func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 	if s.handsOver {
 		assert.NoError(t, handover.Planner{Pods: reader, NoWait: s.noWait}.Plan(t.Context(), p))
 	}
-	return Finder{Cluster: stub, Pods: reader, Hooks: hooks}.Find(t.Context(), p), stub.requests
+	return Finder{Cluster: stub, Pods: reader, Hooks: hooks, IsPreview: s.isPreview}.Find(t.Context(), p), stub.requests
 }
 
 // checkScenarios compares the effects of one type. No request may be sent twice.

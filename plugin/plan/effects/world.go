@@ -33,8 +33,8 @@ type world struct {
 	plan       *plan.Plan
 	hooks      view.Bodies
 	unselected []object.Object
-	// comparesFiles is Finder.ComparesFiles.
-	comparesFiles bool
+	// comparesFiles and isPreview are those of the Finder.
+	comparesFiles, isPreview bool
 
 	// The other fields are indexes and caches, so that no check searches the plan for each object.
 	omitted map[*plan.Object]bool
@@ -66,6 +66,7 @@ func newWorld(f Finder, p *plan.Plan) *world {
 		plan:           p,
 		hooks:          f.Hooks,
 		comparesFiles:  f.ComparesFiles,
+		isPreview:      f.IsPreview,
 		omitted:        map[*plan.Object]bool{},
 		reservedClaims: map[object.Ref]bool{},
 		widensRole:     map[*view.Change]func() bool{},
