@@ -10,6 +10,7 @@ func FailOnValues() []string {
 		"undone-rollback", "dropped-override", "helm-values", "install-hook", "lost-object",
 		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
 		"older-commit", "-older-commit",
+		"hidden-tag", "-hidden-tag",
 	}
 }
 

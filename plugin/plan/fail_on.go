@@ -96,9 +96,9 @@ func checkRemarks(failOn []string, remarks Findings) error {
 		if !f.isRefusedBy(failOn) || f.HasFailed {
 			continue
 		}
-		found = append(found, fmt.Sprintf("manifest %s (%s)", f.Manifest, f.Type))
-		if !slices.Contains(accepting, AcceptPrefix+f.Type) {
-			accepting = append(accepting, AcceptPrefix+f.Type)
+		found = append(found, fmt.Sprintf("manifest %s (%s)", f.Manifest, f.FailOnValue()))
+		if !slices.Contains(accepting, AcceptPrefix+f.FailOnValue()) {
+			accepting = append(accepting, AcceptPrefix+f.FailOnValue())
 		}
 	}
 	if len(found) == 0 {
@@ -115,17 +115,17 @@ func (f Finding) isRefusedBy(failOn []string) bool {
 	}
 	mayWarn := f.Severity == SeverityWarning ||
 		(f.HasFailed && f.Type != StaleConfigEffect && f.Type != NewObjectEffect)
-	return slices.Contains(failOn, f.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning))
+	return slices.Contains(failOn, f.FailOnValue()) || (mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 
-// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes, or TypeOlderCommit.
+// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes, TypeOlderCommit or FailOnHiddenTag.
 const AcceptPrefix = "-"
 
 // Accept returns the findings with the exceptions of --fail-on applied. An accepted warning becomes a caution.
 func (list Findings) Accept(failOn []string) Findings {
 	out := slices.Clone(list)
 	for i, f := range out {
-		if !slices.Contains(failOn, AcceptPrefix+f.Type) {
+		if !slices.Contains(failOn, AcceptPrefix+f.FailOnValue()) {
 			continue
 		}
 		out[i].Accepted = true

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,6 +46,8 @@ type Finding struct {
 	// IsOptional is set if the cause of SeverityNotChecked is a right that --fail-on doesn't require.
 	IsOptional bool `json:"optional,omitempty"`
 	IsEffect   bool `json:"-"`
+	// FailOnName is the value of --fail-on for the finding, if that isn't Type.
+	FailOnName string `json:"-"`
 	// IsDifference is set if diff must exit with 1, even if no object changes.
 	IsDifference bool `json:"-"`
 	// HasHookDiff is set if the finding only announces a hook that is among Plan.Hooks.
@@ -140,6 +143,9 @@ func (f Finding) About(refs ...object.Ref) Finding {
 // Predicate returns the message of an effect without the object.
 func (f Finding) Predicate() string { return strings.TrimPrefix(f.Message, f.Object.String()+" ") }
 
+// FailOnValue returns the value with which --fail-on names the finding.
+func (f Finding) FailOnValue() string { return cmp.Or(f.FailOnName, f.Type) }
+
 // IsMistake reports whether the finding is about a likely mistake.
 func (f Finding) IsMistake() bool {
 	return f.Severity == SeverityWarning || f.Severity == SeverityCaution
@@ -197,6 +203,11 @@ func (list Findings) WithoutDetails() Findings { return slice.Reject(list, Findi
 // Count returns the number of findings of a type.
 func (list Findings) Count(findingType string) int {
 	return len(slice.Filter(list, func(f Finding) bool { return f.Type == findingType }))
+}
+
+// HasHiddenTag reports whether the run ignores a changed image of the files.
+func (list Findings) HasHiddenTag() bool {
+	return slices.ContainsFunc(list, func(f Finding) bool { return f.FailOnName == FailOnHiddenTag })
 }
 
 // Messages returns the message of each finding.

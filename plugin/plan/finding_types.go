@@ -21,6 +21,9 @@ const (
 // TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
 const TypeOlderCommit = "older-commit"
 
+// FailOnHiddenTag is the Finding.FailOnName of the note that a kept image hides a changed one of the files.
+const FailOnHiddenTag = "hidden-tag"
+
 // ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
 	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject}

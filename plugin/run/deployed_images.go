@@ -123,19 +123,22 @@ func (d deployedImages) isInherited(i saved.Image) bool {
 
 // findKept returns a zero value unless --keep-images has chosen the override for a name.
 func (d deployedImages) findKept(manifest, name string) images.Deployed {
-	source := d.findSource(manifest, name)
-	if source.Revision == 0 || source.Environment != "" {
-		return images.Deployed{}
+	for _, i := range d.list {
+		if i.Manifest == manifest && i.Name == name && i.Environment == "" {
+			return images.Deployed{Image: i.Image, FileImages: i.FileImages}
+		}
 	}
-	return d.choice.Own[manifest].ByName[name]
+	return images.Deployed{}
 }
 
 func (d deployedImages) warnAboutHiddenTags(r build.Result, remarks *plan.Findings) {
 	for _, item := range d.listItems(r.Manifest) {
 		for _, hidden := range d.findKept(r.Manifest, item.Key).ListHidden(r, item.Key) {
-			remarks.Add(plan.Caution(plan.TypeImage,
+			note := plan.Caution(plan.TypeImage,
 				"manifest %s: the files have changed to %s, but the run keeps %s. To deploy the change, use --image %[2]s or --keep-images=false",
-				r.Manifest, hidden, item.FormatImage()).In(r.Manifest))
+				r.Manifest, hidden, item.FormatImage())
+			note.FailOnName = plan.FailOnHiddenTag
+			remarks.Add(note.In(r.Manifest))
 		}
 	}
 }

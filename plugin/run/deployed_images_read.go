@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -185,7 +186,7 @@ func (f *builtFiles) completeImages(ctx context.Context) (bool, error) {
 
 	d.list = d.choice.List()
 	d.isComplete = true
-	return !slices.Equal(before, d.list), nil
+	return !reflect.DeepEqual(before, d.list), nil
 }
 
 func (f *builtFiles) lacksSourceRecord(r build.Result) bool {

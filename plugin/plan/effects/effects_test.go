@@ -15,7 +15,7 @@ import (
 
 func TestFailOnKnowsEveryType(t *testing.T) {
 	values := append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning)
-	for _, name := range append(plan.ListWarningTypes(), plan.TypeOlderCommit) {
+	for _, name := range append(plan.ListWarningTypes(), plan.TypeOlderCommit, plan.FailOnHiddenTag) {
 		values = append(values, name, plan.AcceptPrefix+name)
 	}
 	assert.ElementsMatch(t, values, config.FailOnValues())

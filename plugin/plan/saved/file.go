@@ -82,6 +82,8 @@ type Image struct {
 	Revision    int    `json:"revision"`
 	// FromManifest is set if Revision belongs to another manifest.
 	FromManifest string `json:"fromManifest,omitempty"`
+	// FileImages are the images that the files had when a kept image was chosen.
+	FileImages []string `json:"fileImages,omitempty"`
 }
 
 // Release is a release of a chart. Namespace is empty for the namespace of the run.

@@ -74,6 +74,7 @@ func (c Choice) choose(manifest, name string) (saved.Image, error) {
 		Image:        own.Image,
 		Revision:     own.Revision,
 		FromManifest: own.FromManifest,
+		FileImages:   own.FileImages,
 	}, nil
 }
 
