@@ -11,6 +11,7 @@ func FailOnValues() []string {
 		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
 		"older-commit", "-older-commit",
 		"hidden-tag", "-hidden-tag",
+		"active-flux", "-active-flux",
 	}
 }
 

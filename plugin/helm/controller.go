@@ -5,6 +5,12 @@ import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 // FluxManager is the field manager with which Flux writes a release and its objects.
 const FluxManager = "helm-controller"
 
+// The labels with which Flux names the HelmRelease of an object.
+const (
+	FluxNameLabel      = "helm.toolkit.fluxcd.io/name"
+	FluxNamespaceLabel = "helm.toolkit.fluxcd.io/namespace"
+)
+
 // Controller is a program that keeps a release as one of its objects describes it. It would undo a command of Helm.
 type Controller struct {
 	Exists, IsFlux bool
@@ -14,8 +20,8 @@ type Controller struct {
 
 // FindFlux returns the HelmRelease that the labels of an object name. It is zero without these labels.
 func FindFlux(body map[string]any) Controller {
-	name, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/name").(string)
-	namespace, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace").(string)
+	name, _ := object.Field(body, "metadata", "labels", FluxNameLabel).(string)
+	namespace, _ := object.Field(body, "metadata", "labels", FluxNamespaceLabel).(string)
 	if name == "" {
 		return Controller{}
 	}

@@ -11,6 +11,7 @@ const (
 
 // The types of the remarks that are warnings.
 const (
+	TypeActiveFlux      = "active-flux"
 	TypeUndoneRollback  = "undone-rollback"
 	TypeDroppedOverride = "dropped-override"
 	TypeHelmValues      = "helm-values"
@@ -26,7 +27,7 @@ const FailOnHiddenTag = "hidden-tag"
 
 // ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
-	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject}
+	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeActiveFlux}
 }
 
 // The types of the remarks that stop no run.

@@ -83,6 +83,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	}
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(p.Plan, p.takeovers, settings.Prune)
+	charts.CheckFlux(ctx, p.Plan, p.takeovers, settings.AdoptApplied)
 	charts.AnnounceHolds(p.Plan)
 	charts.NoteKeptRevisions(ctx, p.Plan)
 

@@ -8,6 +8,7 @@
 //	cascade.go             objects that must stay need --prune-dependents
 //	users.go, pods.go      it stays if others need it, or need an object that goes with it
 //	finalizers.go          a CRD whose objects still need their controller
+//	inventories.go         the objects that Flux deletes with a HelmRelease or a Kustomization
 //	advice.go              the command that keeps a refused object
 //	unknown.go             what happens if one of these can't read something
 //

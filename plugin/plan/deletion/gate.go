@@ -102,6 +102,7 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			checkCascades, // refused: it takes objects along that must stay
 			keepUsed,      // left over: others still need it. It follows the refusals, since refused users stay
 			markFinalized, // a CRD goes before the controller of its objects
+			noteInventories,
 		)
 	}
 	steps = append(steps, adviseKeeping)

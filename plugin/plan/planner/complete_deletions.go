@@ -75,7 +75,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
 			m.NoteKept(e.ref, kept.Reason)
-			d.plan.Findings.Add(plan.Caution(plan.TypeDeletion, "%s", kept.Describe(e.ref)).About(e.ref))
+			d.plan.Findings.Add(plan.Caution(plan.TypeDeletion, "%s", d.describeForgotten(e.ref, kept)).About(e.ref))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {
 				m.Moved++
@@ -93,6 +93,14 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			d.plan.Leftover = append(d.plan.Leftover, stays)
 		}
 	}
+}
+
+// describeForgotten gives no advice for an application, since the packages controller takes no flags.
+func (d *draft) describeForgotten(ref object.Ref, kept *prune.Kept) string {
+	if kept.Advice == "" || d.planner.FieldManager == PackagePolicy().FieldManager {
+		return kept.Describe(ref)
+	}
+	return kept.Describe(ref) + ". " + kept.Advice
 }
 
 func (d *draft) dropMovesNote(ref object.Ref) {

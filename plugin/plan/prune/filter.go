@@ -32,7 +32,7 @@ type Entry struct {
 	FoundByLabel bool
 	// Label is the value of the ApplySet label that objects of the record carry.
 	Label string
-	// Marks are annotations that objects of the record carry as well; nil for none.
+	// Marks are annotations or labels that objects of the record carry as well; nil for none.
 	Marks map[string]string
 	// MovedTo is the manifest that now contains the object, if any. Elsewhere is set if that
 	// manifest isn't part of the run.
@@ -53,6 +53,8 @@ type Kept struct {
 	Filter string
 	// Reason is a sentence about the object, without its name. It is only empty for NotRequested.
 	Reason string
+	// Advice tells a user of the command line how to delete the object. It may be empty.
+	Advice string
 	// Forget removes the entry from the record. Otherwise the object stays listed as left over.
 	Forget bool
 	// Refused means that a requested deletion needs the user's permission. The run is then

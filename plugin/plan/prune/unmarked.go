@@ -2,6 +2,7 @@ package prune
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -23,7 +24,7 @@ func (f Unmarked) Keep(c Candidate) *Kept {
 		return nil
 	}
 	live := unstructured.Unstructured{Object: c.Live}
-	if isMarked(live.GetAnnotations(), c.Entry.Marks) {
+	if isMarked(labels.Merge(live.GetLabels(), live.GetAnnotations()), c.Entry.Marks) {
 		return nil
 	}
 	if c.Entry.Label != "" && live.GetLabels()[state.PartOfLabel] == c.Entry.Label {
@@ -37,10 +38,10 @@ func (f Unmarked) Keep(c Candidate) *Kept {
 	return Forget("was never applied successfully by this tool: it is kept and dropped from the record")
 }
 
-// isMarked reports whether marks isn't empty and all marks are in annotations.
-func isMarked(annotations, marks map[string]string) bool {
+// isMarked reports whether marks isn't empty and all marks are in metadata.
+func isMarked(metadata, marks map[string]string) bool {
 	for key, value := range marks {
-		if annotations[key] != value {
+		if metadata[key] != value {
 			return false
 		}
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -42,7 +41,7 @@ func (s Set) FindHomes(ctx context.Context, current *plan.Plan, adopts bool) (st
 		case errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err):
 			return nil, fmt.Errorf("find Helm's release %s: %w", key.Name, err)
 		case workload != nil:
-			current.Findings.Add(describeUnfound(r, workload.Ref, flux, err).In(r.manifest))
+			current.Findings.Add(describeUnfound(r, workload.Ref, err).In(r.manifest))
 		}
 	}
 	return homes, nil
@@ -59,7 +58,7 @@ func findMarkedWorkload(current *plan.Plan, key helm.Key) *plan.Object {
 }
 
 // describeUnfound returns a warning if the run would repeat the hooks of an installation. searchErr may be nil.
-func describeUnfound(r Hooked, workload object.Ref, flux helm.Controller, searchErr error) plan.Finding {
+func describeUnfound(r Hooked, workload object.Ref, searchErr error) plan.Finding {
 	reason := "no namespace stores that release"
 	switch {
 	case apierrors.IsForbidden(searchErr):
@@ -68,28 +67,9 @@ func describeUnfound(r Hooked, workload object.Ref, flux helm.Controller, search
 		reason = "a release of that name can't be read"
 	}
 	text := fmt.Sprintf("manifest %s: %s belongs to Helm's release %s, but %s", r.manifest, workload.Brief(), r.Name, reason)
-	advice := ""
-	if flux.Exists {
-		advice = ". " + describeSuspension(flux)
-	}
 	if r.before != helm.PreInstall || !r.hasHooks() {
-		return plan.Note(plan.TypeHelmRelease, "%s%s", text, advice)
+		return plan.Note(plan.TypeHelmRelease, "%s", text)
 	}
 	hooks := wording.List(r.describeHooks("%s hook %s"), maxNamedHooks)
-	return plan.Warning(plan.TypeInstallHook, "%s. So apply counts as an installation, and runs the %s again%s", text, hooks, advice)
-}
-
-// noteController says how to stop the controller of a release, which would install it again after a takeover.
-func (s Set) noteController(manifest string, key helm.Key, owner helm.Controller) {
-	if owner.Exists {
-		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease, "manifest %s: %s owns release %s, and would install it again. %s",
-			manifest, owner, key.Name, describeSuspension(owner)).In(manifest))
-	}
-}
-
-func describeSuspension(owner helm.Controller) string {
-	if !owner.IsFlux {
-		return "Before you apply, suspend that controller"
-	}
-	return "Before you apply, suspend Flux: " + shell.NewCommand("flux suspend helmrelease", owner.Name, "-n", owner.Namespace).String()
+	return plan.Warning(plan.TypeInstallHook, "%s. So apply counts as an installation, and runs the %s again", text, hooks)
 }

@@ -16,6 +16,7 @@
 //	other_contexts.go   releases of a helmfile for another kubeContext
 //	takeover.go         releases that Helm has installed, and takeover_values.go for their values
 //	controlled.go       releases that a controller such as Flux owns, or stores elsewhere
+//	flux.go             whether Flux would undo a takeover
 //	helm_hooks.go       the hooks of an upgrade that Helm itself runs
 //
 // A [Set] is a view of the run. Only [Set.FinishTakeovers] writes to the cluster. Package hooks runs

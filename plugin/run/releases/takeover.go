@@ -69,7 +69,7 @@ func (s Set) PlanTakeovers(
 				continue
 			}
 			out = append(out, *planned)
-			if err := s.addFormer(ctx, &inputs[i], *planned, policy.Prune); err != nil {
+			if err := s.addFormer(ctx, &inputs[i], *planned, policy); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -128,8 +128,12 @@ func (s takeoverPlanner) planTakeover(
 			incompleteErr: fmt.Errorf("the release can't be read: %w", err),
 		}, nil
 	}
-	s.Hide(stored) // the live objects still have these values
-	s.noteController(manifest, key, stored.Controller)
+	s.Hide(stored)                                             // the live objects still have these values
+	if stored.Controller.Exists && !stored.Controller.IsFlux { // see CheckFlux
+		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
+			"manifest %s: %s owns release %s, and would install it again. Before you apply, suspend that controller",
+			manifest, stored.Controller, key.Name).In(manifest))
+	}
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
 		s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
@@ -246,11 +250,11 @@ func (s takeoverPlanner) collectDesiredRefs() map[object.Ref]bool {
 
 // addFormer adds the former objects of a release to a manifest: as entries that can be deleted, or
 // as objects that are recorded as they are.
-func (s Set) addFormer(ctx context.Context, in *planner.Input, t Takeover, prune bool) error {
+func (s Set) addFormer(ctx context.Context, in *planner.Input, t Takeover, policy planner.Policy) error {
 	adoptables := takeover.Adoptables{Reader: s.Client}
 	for _, f := range t.former {
-		if prune {
-			in.Former = append(in.Former, planner.Former{Entry: f.entry, Marks: t.Annotations()})
+		if policy.Prune {
+			in.Former = append(in.Former, planner.Former{Entry: f.entry, Marks: t.listMarks(f, policy.AdoptApplied)})
 			continue
 		}
 		body, err := adoptables.AppliedFieldsWithoutHelmLabel(ctx, f.Mapping, f.Object, f.rendered)
@@ -261,6 +265,16 @@ func (s Set) addFormer(ctx context.Context, in *planner.Input, t Takeover, prune
 		in.Objects = append(slices.Clip(in.Objects), object.Object{Body: body, Origin: origin})
 	}
 	return nil
+}
+
+// listMarks returns the marks that don't prevent the deletion of a former object. --adopt also takes over from Flux.
+func (t Takeover) listMarks(f formerObject, adopts bool) map[string]string {
+	marks := t.Annotations()
+	flux := helm.FindFlux(f.Object.Object)
+	if adopts && flux.Exists && flux == t.stored.Controller {
+		marks[helm.FluxNameLabel] = flux.Name
+	}
+	return marks
 }
 
 // AnnounceTakeovers lists the former objects of releases as left over, and gives a reason for the
