@@ -73,6 +73,17 @@ done
 	overlayWithSettings = `mkdir overlay
 echo 'configMapGenerator: [{name: settings, literals: [mode=fast]}]' >overlay/kustomization.yaml
 `
+	// sharedHost adds an Ingress to webChart and to a base. Production already serves their host.
+	sharedHost = `mkdir base
+kubectl create ingress web --rule 'www.example.com/*=web:80' --dry-run=client -o yaml >base/ingress.yaml
+sed 's/www.example.com/{{ .Values.host }}/' base/ingress.yaml >chart/templates/ingress.yaml
+kubectl create -f base/ingress.yaml
+`
+	// alertsAndAPI writes the files that the last recipes don't show.
+	alertsAndAPI = `mkdir alerts api
+kubectl create configmap alerts --dry-run=client -o yaml >alerts/alerts.yaml
+kubectl create deployment api --image registry.example.com/shop/api --dry-run=client -o yaml >api/deployment.yaml
+`
 	// sopsKey sets sops up with a new key.
 	sopsKey = `age-keygen -o key.txt
 echo "creation_rules: [{age: $(age-keygen -y key.txt)}]" >.sops.yaml
@@ -131,7 +142,7 @@ func asOnTerminal() []string { return []string{"TAZUNA_VIEW=changes"} }
 func guideReaders() map[string]reader {
 	return map[string]reader{
 		"docs/guides/adopt-and-leave.md": {
-			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools,
+			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools, later: afterAdoption,
 			fill: []string{"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna"},
 		},
 		"docs/guides/charts.md": {
@@ -141,7 +152,7 @@ func guideReaders() map[string]reader {
 			env: asOnTerminal(), prepare: inProd + "shop-prod\n" + stagingContext + webChart,
 		},
 		"docs/guides/incidents.md": {
-			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
+			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease, later: afterIncident,
 			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
 		},
 		"docs/guides/production.md": {
@@ -150,19 +161,21 @@ func guideReaders() map[string]reader {
 			fill: []string{
 				"kubectl tazuna check", "KUBECONFIG=none kubectl tazuna check",
 				"apply -e prod --yes", "apply -e prod --yes && exit 9 || test $? = 3",
-				"--fail-on added", "--fail-on added || exit 9", // the nightly job must find no difference
+				"added,hidden-tag", "added,hidden-tag || exit 9", // the nightly job must find no difference
 				// After a hotfix, a release can change the same field, and drift doesn't stop a rollback.
 				"kubectl set image", "kubectl tazuna apply -e prod --set timeout=5s --dry-run --yes; kubectl set image",
-				"--remove-added", `--remove-added --yes
-kubectl tazuna apply -e prod --image "$IMAGE" --atomic --yes
-kubectl scale deployment/web --replicas 2
-kubectl tazuna rollback web -e prod --yes`,
 			},
+			later: afterProduction,
 		},
 		"docs/recipes.md": {
-			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings,
+			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings +
+				alertsAndAPI,
+			later: afterRecipes,
 		},
-		"docs/guides/previews.md":      {env: asOnTerminal(), prepare: inProd + "site\n" + webChart},
+		"docs/guides/previews.md": {
+			env: asOnTerminal(), prepare: inProd + "site\n" + webChart + sharedHost, later: afterPreviews,
+			fill: []string{"kubectl tazuna status", "cp tazuna.yaml with-chart.yaml; kubectl tazuna status"},
+		},
 		"docs/guides/one-namespace.md": {env: asOnTerminal(), prepare: inProd + "team\n" + threeConfigMaps},
 		"docs/guides/rename-and-remove.md": {
 			env: asOnTerminal(), prepare: inProd + "wiki\n" + threeConfigMaps,

@@ -24,6 +24,8 @@ type reader struct {
 	needs string
 	// prepare is a shell script that creates what the document expects.
 	prepare string
+	// later is a shell script that goes on after the page, with the functions of laterSteps.
+	later string
 	// env has additional environment variables for all commands, as NAME=value.
 	env []string
 	// fill has pairs of a placeholder and its value.
@@ -123,6 +125,10 @@ func (b *sandbox) follow(t *testing.T, r reader, document string) {
 		}
 	}
 	assert.NotZero(t, done, "the test found no commands")
+	if r.later != "" {
+		out, code := b.shell(t, laterSteps+r.later)
+		require.Zero(t, code, out)
+	}
 }
 
 var inNamespace = regexp.MustCompile(`namespace: ([a-z-]+)`)

@@ -47,7 +47,7 @@ func TestPullRequestGuide(t *testing.T) {
 	assert.Contains(t, b.read(t, "plan.md"), "web:1.4.2")
 
 	document = strings.ReplaceAll(read("images.md"), "storefront", b.namespace)
-	b.follow(t, reader{prepare: strings.ReplaceAll(stagingContext, "shop", b.namespace)}, document)
+	b.follow(t, reader{prepare: strings.ReplaceAll(stagingContext, "shop", b.namespace), later: afterImages}, document)
 
 	const workflow = "github-actions.yaml"
 	for _, pipeline := range []struct{ file, jobs, deploysStaging, diff, tag string }{
