@@ -88,38 +88,13 @@ kubectl create deployment api --image registry.example.com/shop/api --dry-run=cl
 	sopsKey = `age-keygen -o key.txt
 echo "creation_rules: [{age: $(age-keygen -y key.txt)}]" >.sops.yaml
 `
-	// crashingImage lets the stand-in nodes crash the Pods of image web:3. A policy adds the annotations
-	// for that, so that they don't appear in the diffs of the guide.
-	crashingImage = `kubectl create -f - <<EOF
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicy
-metadata: {name: crash}
-spec:
-  reinvocationPolicy: Never
-  matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: checkout}}
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
-  matchConditions: [{name: image, expression: 'object.spec.containers[0].image == "web:3"'}]
-  mutations:
-  - patchType: ApplyConfiguration
-    applyConfiguration:
-      expression: >-
-        Object{metadata: Object.metadata{annotations: {
-        "standin.tazuna.dev/restarts": "3", "standin.tazuna.dev/log": "panic: no route to database"}}}
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata: {name: crash}
-spec: {policyName: crash}
-EOF
-eventually() {
+	// failedRelease applies two good commits and a bad one. The annotations that crash its Pod must not appear in the
+	// diffs of the guide. So the Pod gets them while it waits for a node.
+	failedRelease = gitUser + `eventually() {
 	for _ in $(seq 600); do eval "$1" && return; sleep 0.2; done
 	return 1
 }
-eventually 'kubectl run probe --image web:3 --dry-run=server -o yaml | grep -q standin'
-`
-	// failedRelease applies two good commits and a bad one.
-	failedRelease = gitUser + crashingImage + `echo 'spec: {manifests: [{name: checkout, type: yaml, path: web.yaml}]}' >tazuna.yaml
+echo 'spec: {manifests: [{name: checkout, type: yaml, path: web.yaml}]}' >tazuna.yaml
 release() {
 	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' \
 		'  selector: {matchLabels: {app: web}}' \
@@ -130,7 +105,14 @@ release() {
 }
 release 1 5m
 release 2 5m
+nodes=$(kubectl get nodes -o name)
+kubectl cordon $nodes
+trap 'kubectl uncordon $nodes' EXIT
 release 3 1s && exit 1
+eventually 'kubectl get pods | grep -q Pending'
+kubectl annotate pods --field-selector status.phase=Pending \
+	standin.tazuna.dev/restarts=3 'standin.tazuna.dev/log=panic: no route to database'
+kubectl uncordon $nodes
 eventually 'kubectl get pods | grep -q CrashLoopBackOff'
 `
 )
@@ -153,7 +135,6 @@ func guideReaders() map[string]reader {
 		},
 		"docs/guides/incidents.md": {
 			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease, later: afterIncident,
-			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
 		},
 		"docs/guides/production.md": {
 			env:     append(asOnTerminal(), "IMAGE=registry.example.com/shop/web:1.4.2", "TAZUNA_PLAN_KEY=0123456789abcdef"),
