@@ -30,7 +30,7 @@ func markdownRefusals(reasons []string) string {
 	}
 	block := "<p><b>" + refusalTitle + "</b></p>\n\n"
 	for _, reason := range reasons {
-		block += "<pre>" + html.EscapeString(reason) + "</pre>\n\n"
+		block += "<p><code>" + html.EscapeString(reason) + "</code></p>\n\n"
 	}
 	return block
 }
