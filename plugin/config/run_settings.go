@@ -11,6 +11,8 @@ func FailOnValues() []string {
 		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
 		"helm-failure", "-helm-failure",
 		"older-commit", "-older-commit",
+		"hidden-tag", "-hidden-tag",
+		"active-flux", "-active-flux",
 	}
 }
 

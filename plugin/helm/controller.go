@@ -10,10 +10,10 @@ import (
 // FluxManager is the field manager with which Flux writes a release and its objects.
 const FluxManager = "helm-controller"
 
-// Flux adds these labels to each object of a release. They name its HelmRelease.
+// The labels with which Flux names the HelmRelease of an object.
 const (
-	fluxNameLabel      = "helm.toolkit.fluxcd.io/name"
-	fluxNamespaceLabel = "helm.toolkit.fluxcd.io/namespace"
+	FluxNameLabel      = "helm.toolkit.fluxcd.io/name"
+	FluxNamespaceLabel = "helm.toolkit.fluxcd.io/namespace"
 )
 
 // Controller is a program that keeps a release as one of its objects describes it. It would undo a command of Helm.
@@ -25,8 +25,8 @@ type Controller struct {
 
 // FindFlux returns the HelmRelease that the labels of an object name. It is zero without these labels.
 func FindFlux(body map[string]any) Controller {
-	name, _ := object.Field(body, "metadata", "labels", fluxNameLabel).(string)
-	namespace, _ := object.Field(body, "metadata", "labels", fluxNamespaceLabel).(string)
+	name, _ := object.Field(body, "metadata", "labels", FluxNameLabel).(string)
+	namespace, _ := object.Field(body, "metadata", "labels", FluxNamespaceLabel).(string)
 	if name == "" {
 		return Controller{}
 	}
@@ -37,7 +37,7 @@ func FindFlux(body map[string]any) Controller {
 func (c Controller) AddLabels(body map[string]any) {
 	if c.IsFlux {
 		u := unstructured.Unstructured{Object: body}
-		u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{fluxNameLabel: c.Name, fluxNamespaceLabel: c.Namespace}))
+		u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{FluxNameLabel: c.Name, FluxNamespaceLabel: c.Namespace}))
 	}
 }
 
@@ -48,8 +48,8 @@ func (c Controller) RemoveLabels(body map[string]any) {
 	}
 	u := unstructured.Unstructured{Object: body}
 	rest := u.GetLabels()
-	delete(rest, fluxNameLabel)
-	delete(rest, fluxNamespaceLabel)
+	delete(rest, FluxNameLabel)
+	delete(rest, FluxNamespaceLabel)
 	if len(rest) == 0 {
 		rest = nil // it removes the field
 	}

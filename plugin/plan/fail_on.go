@@ -99,9 +99,9 @@ func checkRemarks(failOn []string, remarks Findings) error {
 		if !f.isRefusedBy(failOn) || f.HasFailed {
 			continue
 		}
-		found = append(found, fmt.Sprintf("%s (%s)", f.nameSubject(), f.Type))
-		if !slices.Contains(accepting, AcceptPrefix+f.Type) {
-			accepting = append(accepting, AcceptPrefix+f.Type)
+		found = append(found, fmt.Sprintf("%s (%s)", f.nameSubject(), f.FailOnValue()))
+		if !slices.Contains(accepting, AcceptPrefix+f.FailOnValue()) {
+			accepting = append(accepting, AcceptPrefix+f.FailOnValue())
 		}
 	}
 	if len(found) == 0 {
@@ -129,7 +129,7 @@ func (f Finding) isRefusedBy(failOn []string) bool {
 	}
 	mayWarn := f.Severity == SeverityWarning ||
 		(f.HasFailed && f.Type != StaleConfigEffect && f.Type != NewObjectEffect)
-	return slices.Contains(failOn, f.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning))
+	return slices.Contains(failOn, f.FailOnValue()) || (mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 
 // AcceptPrefix begins a value of --fail-on that accepts the findings of one type.
@@ -140,7 +140,7 @@ const AcceptPrefix = "-"
 func (list Findings) Accept(failOn []string) Findings {
 	out := slices.Clone(list)
 	for i, f := range out {
-		if !slices.Contains(failOn, AcceptPrefix+f.Type) {
+		if !slices.Contains(failOn, AcceptPrefix+f.FailOnValue()) {
 			continue
 		}
 		out[i].Accepted = true

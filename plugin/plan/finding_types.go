@@ -11,6 +11,7 @@ const (
 
 // The types of the remarks that are warnings.
 const (
+	TypeActiveFlux      = "active-flux"
 	TypeUndoneRollback  = "undone-rollback"
 	TypeDroppedOverride = "dropped-override"
 	TypeHelmValues      = "helm-values"
@@ -22,9 +23,14 @@ const (
 // TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
 const TypeOlderCommit = "older-commit"
 
+// FailOnHiddenTag is the Finding.FailOnName of the note that a kept image hides a changed one of the files.
+const FailOnHiddenTag = "hidden-tag"
+
 // ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
-	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure}
+	return []string{
+		TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeActiveFlux, TypeHelmFailure,
+	}
 }
 
 // The types of the remarks that stop no run.

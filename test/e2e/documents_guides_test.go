@@ -76,42 +76,28 @@ done
 	overlayWithSettings = `mkdir overlay
 echo 'configMapGenerator: [{name: settings, literals: [mode=fast]}]' >overlay/kustomization.yaml
 `
+	// sharedHost adds an Ingress to webChart and to a base. Production already serves their host.
+	sharedHost = `mkdir base
+kubectl create ingress web --rule 'www.example.com/*=web:80' --dry-run=client -o yaml >base/ingress.yaml
+sed 's/www.example.com/{{ .Values.host }}/' base/ingress.yaml >chart/templates/ingress.yaml
+kubectl create -f base/ingress.yaml
+`
+	// alertsAndAPI writes the files that the last recipes don't show.
+	alertsAndAPI = `mkdir alerts api
+kubectl create configmap alerts --dry-run=client -o yaml >alerts/alerts.yaml
+kubectl create deployment api --image registry.example.com/shop/api --dry-run=client -o yaml >api/deployment.yaml
+`
 	// sopsKey sets sops up with a new key.
 	sopsKey = `age-keygen -o key.txt
 echo "creation_rules: [{age: $(age-keygen -y key.txt)}]" >.sops.yaml
 `
-	// crashingImage lets the stand-in nodes crash the Pods of image web:3. A policy adds the annotations
-	// for that, so that they don't appear in the diffs of the guide.
-	crashingImage = `kubectl create -f - <<EOF
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicy
-metadata: {name: crash}
-spec:
-  reinvocationPolicy: Never
-  matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: checkout}}
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
-  matchConditions: [{name: image, expression: 'object.spec.containers[0].image == "web:3"'}]
-  mutations:
-  - patchType: ApplyConfiguration
-    applyConfiguration:
-      expression: >-
-        Object{metadata: Object.metadata{annotations: {
-        "standin.tazuna.dev/restarts": "3", "standin.tazuna.dev/log": "panic: no route to database"}}}
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata: {name: crash}
-spec: {policyName: crash}
-EOF
-eventually() {
+	// failedRelease applies two good commits and a bad one. The annotations that crash its Pod must not appear in the
+	// diffs of the guide. So the Pod gets them while it waits for a node.
+	failedRelease = gitUser + `eventually() {
 	for _ in $(seq 600); do eval "$1" && return; sleep 0.2; done
 	return 1
 }
-eventually 'kubectl run probe --image web:3 --dry-run=server -o yaml | grep -q standin'
-`
-	// failedRelease applies two good commits and a bad one.
-	failedRelease = gitUser + crashingImage + `echo 'spec: {manifests: [{name: checkout, type: yaml, path: web.yaml}]}' >tazuna.yaml
+echo 'spec: {manifests: [{name: checkout, type: yaml, path: web.yaml}]}' >tazuna.yaml
 release() {
 	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' \
 		'  selector: {matchLabels: {app: web}}' \
@@ -122,7 +108,14 @@ release() {
 }
 release 1 5m
 release 2 5m
+nodes=$(kubectl get nodes -o name)
+kubectl cordon $nodes
+trap 'kubectl uncordon $nodes' EXIT
 release 3 1s && exit 1
+eventually 'kubectl get pods | grep -q Pending'
+kubectl annotate pods --field-selector status.phase=Pending \
+	standin.tazuna.dev/restarts=3 'standin.tazuna.dev/log=panic: no route to database'
+kubectl uncordon $nodes
 eventually 'kubectl get pods | grep -q CrashLoopBackOff'
 `
 )
@@ -134,7 +127,7 @@ func asOnTerminal() []string { return []string{"TAZUNA_VIEW=changes"} }
 func guideReaders() map[string]reader {
 	return map[string]reader{
 		"docs/guides/adopt-and-leave.md": {
-			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools,
+			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools, later: afterAdoption,
 			fill: []string{"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna"},
 		},
 		"docs/guides/charts.md": {
@@ -144,8 +137,7 @@ func guideReaders() map[string]reader {
 			env: asOnTerminal(), prepare: inProd + "shop-prod\n" + stagingContext + webChart,
 		},
 		"docs/guides/incidents.md": {
-			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
-			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
+			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease, later: afterIncident,
 		},
 		"docs/guides/production.md": {
 			env:     append(asOnTerminal(), "IMAGE=registry.example.com/shop/web:1.4.2", "TAZUNA_PLAN_KEY=0123456789abcdef"),
@@ -153,17 +145,20 @@ func guideReaders() map[string]reader {
 			fill: []string{
 				"kubectl tazuna check", "KUBECONFIG=none kubectl tazuna check",
 				"apply -e prod --yes", "apply -e prod --yes && exit 9 || test $? = 3",
-				"--fail-on added", "--fail-on added || exit 9", // the nightly job must find no difference
+				"added,hidden-tag", "added,hidden-tag || exit 9", // the nightly job must find no difference
 				// After a hotfix, a release can change the same field, and drift doesn't stop a rollback.
 				"kubectl set image", "kubectl tazuna apply -e prod --set timeout=5s --dry-run --yes; kubectl set image",
-				"--remove-added", `--remove-added --yes
-kubectl tazuna apply -e prod --image "$IMAGE" --atomic --yes
-kubectl scale deployment/web --replicas 2
-kubectl tazuna rollback web -e prod --yes`,
 			},
+			later: afterProduction,
 		},
 		"docs/recipes.md": {
-			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings,
+			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings +
+				alertsAndAPI,
+			later: afterRecipes,
+		},
+		"docs/guides/previews.md": {
+			env: asOnTerminal(), prepare: inProd + "site\n" + webChart + sharedHost, later: afterPreviews,
+			fill: []string{"kubectl tazuna status", "cp tazuna.yaml with-chart.yaml; kubectl tazuna status"},
 		},
 		"docs/guides/keep-helm.md": {
 			env: asOnTerminal(),
@@ -174,7 +169,6 @@ kubectl rollout status deployment/web --timeout 2m
 echo '{replicas: 2, timeout: 10s, tag: 1.1.0}' >prod.yaml`,
 			patience: time.Minute, // until the old Pods have ended
 		},
-		"docs/guides/previews.md":      {env: asOnTerminal(), prepare: inProd + "site\n" + webChart},
 		"docs/guides/one-namespace.md": {env: asOnTerminal(), prepare: inProd + "team\n" + threeConfigMaps},
 		"docs/guides/rename-and-remove.md": {
 			env: asOnTerminal(), prepare: inProd + "wiki\n" + threeConfigMaps,

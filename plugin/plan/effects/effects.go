@@ -48,7 +48,7 @@ func allChecks() []effectType {
 		{"missing-reference", combine(findMissingReferences, findStalledHooks)},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
-		{"host", combine(findLostHosts, findDeletedGivers)},
+		{"host", combine(findLostHosts, findDeletedGivers, findClaimedHosts)},
 		{"no-node", combine(findUnplacedPods, findOccupiedNodes)},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
@@ -84,6 +84,8 @@ type Finder struct {
 	Pods *pods.Reader
 	// ComparesFiles is set if the plan has older files in place of live objects.
 	ComparesFiles bool
+	// IsPreview is set if the plan is that of a preview.
+	IsPreview bool
 	// Hooks are those of charts that run. The hooks of one release must be in their order.
 	Hooks []plan.HookRun
 	// Unselected are the objects of the other manifests in the files.
@@ -135,9 +137,9 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
-	// isPlainRestart and restartedPods are those of plan.Finding.
-	isPlainRestart bool
-	restartedPods  int
+	// isPlainRestart, isRecreate and restartedPods are those of plan.Finding.
+	isPlainRestart, isRecreate bool
+	restartedPods              int
 	// errs are the reasons for SeverityNotChecked, and hasFailed and isOptional are those of plan.Finding.
 	errs       []error
 	hasFailed  bool
@@ -216,6 +218,7 @@ func (w *world) newEffect(name string, f finding) plan.Finding {
 	e.Accepted = len(f.causes) > 0
 	e.IsPlainRestart = f.isPlainRestart
 	e.RestartedPods = f.restartedPods
+	e.IsRecreate = f.isRecreate
 	if len(f.errs) > 0 {
 		e.Message += ": " + describeErrors(w.plan.Actor, f.errs)
 	}

@@ -36,8 +36,8 @@ type world struct {
 	// hookRuns is Finder.Hooks. hooks has their objects, and lastingHooks those that exist after the run.
 	hookRuns            []plan.HookRun
 	hooks, lastingHooks view.Bodies
-	// comparesFiles is Finder.ComparesFiles.
-	comparesFiles bool
+	// comparesFiles and isPreview are those of the Finder.
+	comparesFiles, isPreview bool
 
 	// The other fields are indexes and caches, so that no check searches the plan for each object.
 	omitted map[*plan.Object]bool
@@ -71,6 +71,7 @@ func newWorld(f Finder, p *plan.Plan) *world {
 		hooks:          plan.IndexHooks(f.Hooks),
 		lastingHooks:   plan.IndexHooks(slice.Reject(f.Hooks, func(h plan.HookRun) bool { return h.IsLost })),
 		comparesFiles:  f.ComparesFiles,
+		isPreview:      f.IsPreview,
 		omitted:        map[*plan.Object]bool{},
 		reservedClaims: map[object.Ref]bool{},
 		widensRole:     map[*view.Change]func() bool{},
