@@ -155,7 +155,7 @@ func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 		return fate{state: stateReady, again: wish.RunFor - elapsed}
 	}
 	if pod.Status.Phase != corev1.PodRunning {
-		return fate{state: stateReady, again: time.Millisecond}
+		return fate{state: chooseBriefState(pod), again: time.Millisecond}
 	}
 	restarted := pod.Spec.RestartPolicy == corev1.RestartPolicyAlways ||
 		pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure && wish.Fail > 0
@@ -163,6 +163,16 @@ func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 		return crashing(crashLimit, wish.Fail, elapsed-wish.RunFor)
 	}
 	return fate{state: stateEnded, exitCode: wish.Fail}
+}
+
+// chooseBriefState returns the state of containers that exit at once. They have no time to pass a readiness probe.
+func chooseBriefState(pod *corev1.Pod) state {
+	for _, container := range pod.Spec.Containers {
+		if container.ReadinessProbe != nil {
+			return stateUnready
+		}
+	}
+	return stateReady
 }
 
 // follow derives a Pod's fate from its local process.

@@ -278,3 +278,16 @@ func TestAddressOf(t *testing.T) {
 		t.Errorf("200 Pods share %d addresses", len(seen))
 	}
 }
+
+func TestPodThatFailsAtOnceNeverPassesItsProbe(t *testing.T) {
+	pod := newPod(corev1.RestartPolicyAlways, "fail", "1")
+	pod.Spec.Containers[0].ReadinessProbe = &corev1.Probe{}
+	live(t, pod, 0)
+	if pod.Status.Phase != corev1.PodRunning || pod.Status.ContainerStatuses[0].Ready {
+		t.Errorf("got phase %s, ready %v", pod.Status.Phase, pod.Status.ContainerStatuses[0].Ready)
+	}
+	live(t, pod, time.Minute)
+	if got := waitingReason(&pod.Status.ContainerStatuses[0]); got != reasonCrash {
+		t.Errorf("waiting: got %q, want %q", got, reasonCrash)
+	}
+}
