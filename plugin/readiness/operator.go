@@ -49,12 +49,17 @@ func bySigns(live *unstructured.Unstructured) Verdict {
 	case found.meaning == progress:
 		verdict = inProgress(found.text)
 	}
-	return noteSuspension(live, quoteStaleFailure(live, verdict))
+	return noteSuspension(live, replaceCounter(live, verdict))
 }
 
-// quoteStaleFailure adds a failure to a reason that only names an old generation. The failure may be why the operator
-// hasn't raised it.
-func quoteStaleFailure(live *unstructured.Unstructured, verdict Verdict) Verdict {
+// replaceCounter improves a reason that only names an old generation. An operator often raises its counter only
+// after a success. So its words about the current generation say more, and an earlier failure may be the cause.
+func replaceCounter(live *unstructured.Unstructured, verdict Verdict) Verdict {
+	words := QuoteCurrentGeneration(live)
+	if words != "" && isCounterBehind(live) && !verdict.IsPaused {
+		verdict.Reason = words
+		return verdict
+	}
 	if explainStaleStatus(live) == "" {
 		return verdict
 	}
@@ -86,9 +91,9 @@ func ByRow(live *unstructured.Unstructured, row Verdict, trustsGeneration bool) 
 	case IsSilent(live):
 		row = Silence()
 	case stale != "" && ByStatus(live).State == Ready:
-		row = quoteStaleFailure(live, inProgress(stale))
+		row = replaceCounter(live, inProgress(stale))
 	case stale != "":
-		row = quoteStaleFailure(live, Verdict{Reason: stale, Source: FromTable})
+		row = replaceCounter(live, Verdict{Reason: stale, Source: FromTable})
 	case row.State != Ready:
 		row.Reason = cmp.Or(describeState(live), "its operator hasn't reported it as ready")
 	}

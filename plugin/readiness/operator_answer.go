@@ -64,3 +64,31 @@ func readObservedGeneration(live *unstructured.Unstructured) int64 {
 	}
 	return newest
 }
+
+// isCounterBehind also covers a counter of 0 or -1. Some operators keep it until their first success.
+func isCounterBehind(live *unstructured.Unstructured) bool {
+	seen, isNumber := object.Field(live.Object, "status", "observedGeneration").(int64)
+	return (isNumber && seen < live.GetGeneration()) || explainStaleStatus(live) != ""
+}
+
+// QuoteCurrentGeneration returns the condition that best explains why the current generation isn't done, or "".
+func QuoteCurrentGeneration(live *unstructured.Unstructured) string {
+	var best sign
+	for _, c := range append(Conditions(live.Object), listNestedConditions(live)...) {
+		if c.ObservedGeneration == 0 || c.ObservedGeneration != live.GetGeneration() || c.Text() == "" {
+			continue
+		}
+		s := readConditionSign(c)
+		isExplanation := s.meaning >= progress || hasUnknownWords(c)
+		if isExplanation && (best.text == "" || s.meaning > best.meaning) {
+			best = s
+		}
+	}
+	return best.text
+}
+
+// hasUnknownWords reports whether a condition has a message, and neither its type nor its reason says that all is well.
+func hasUnknownWords(c Condition) bool {
+	_, isGoal := goals[c.Type]
+	return c.Message != "" && !isGoal && readMeaning(c.Type) == neutral && readMeaning(c.Reason) != success
+}

@@ -228,6 +228,36 @@ func TestOldGenerationHidesNoFailure(t *testing.T) {
 	}
 }
 
+func TestWordsAboutTheCurrentGenerationReplaceItsCounter(t *testing.T) {
+	const current = ", observedGeneration: 2}"
+	for conditions, want := range map[string]string{
+		"{type: Ready, status: 'False', reason: Waiting, message: no quorum" + current:                                               "Ready=False: Waiting: no quorum",
+		"{type: Resize, status: 'False', message: a volume can't shrink" + current:                                                   "Resize=False: a volume can't shrink",
+		"{type: Progressing, status: 'True', message: busy" + current + ", {type: Degraded, status: 'True', message: full" + current: "Degraded=True: full",
+		"{type: Ready, status: 'True', observedGeneration: 1}, {type: Valid, status: 'False', message: no size" + current:            "Valid=False: no size",
+		"{type: Ready, status: 'False', message: old, observedGeneration: 1}":                                                        "",
+		"{type: Ready, status: 'True', message: fine" + current:                                                                      "",
+		"{type: Degraded, status: 'False', message: fine" + current:                                                                  "",
+	} {
+		status := "status: {observedGeneration: 1, conditions: [" + conditions + "]}"
+		widget := newCustom(t, "Widget.example.org", status)
+		for kind, verdict := range map[string]readiness.Verdict{
+			"general rules": Judge{}.Decide(widget),
+			"table":         Judge{}.Decide(newCustom(t, "Rollout.argoproj.io", status)),
+			"wait rule":     WaitRule{ObservedGeneration: true}.judge(widget.Object),
+		} {
+			assert.Equal(t, readiness.Waiting, verdict.State, "%s %s", kind, conditions)
+			if want == "" {
+				assert.Contains(t, verdict.Reason, "generation", "%s %s", kind, conditions)
+				continue
+			}
+			assert.Equal(t, want, verdict.Reason, kind)
+		}
+	}
+	first := newCustom(t, "Widget.example.org", "status: {observedGeneration: -1, conditions: [{type: Ready, status: 'False', message: no source"+current+"]}")
+	assert.Equal(t, "Ready=False: no source", Judge{}.Decide(first).Reason)
+}
+
 func TestAutomatedApplicationIsAwaitedUntilItHasSynced(t *testing.T) {
 	const state = "spec: {syncPolicy: {automated: {}}}, status: {health: {status: Healthy}, sync: {status: OutOfSync}, "
 	for rest, want := range map[string]string{

@@ -1,7 +1,10 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -24,12 +27,14 @@ func judgeWait(rules []WaitRule, live map[string]any) (verdict readiness.Verdict
 func (r WaitRule) judge(live map[string]any) readiness.Verdict {
 	status := fields.MapAt(live, "status")
 	generation := fields.Get(fields.MapAt(live, "metadata"), "generation").V
+	words := readiness.QuoteCurrentGeneration(&unstructured.Unstructured{Object: live})
 	if r.ObservedGeneration && !object.Equal(generation, status["observedGeneration"]) {
-		return readiness.Verdict{Reason: fmt.Sprintf("generation %v is not observed yet", generation)}
+		return readiness.Verdict{Reason: cmp.Or(words, fmt.Sprintf("generation %v is not observed yet", generation))}
 	}
 	verdict := r.judgeState(live, conditionJudge{
-		generation: generation,
-		conditions: fields.MapsAt(status, "conditions"),
+		generation:   generation,
+		conditions:   fields.MapsAt(status, "conditions"),
+		currentWords: words,
 	})
 	switch {
 	case verdict.State == readiness.Failed || !isTrue(r.Paused, live):
@@ -91,8 +96,10 @@ func (r WaitRule) isReady(live map[string]any) (ready bool, reason string) {
 type conditionJudge struct {
 	generation any
 	conditions []map[string]any
-	out        readiness.Verdict
-	stale      bool
+	// currentWords are the operator's explanation of that generation, or "".
+	currentWords string
+	out          readiness.Verdict
+	stale        bool
 }
 
 // decide checks all failures first, then successes, then conditions that unblock dependent objects.
@@ -160,7 +167,7 @@ func (c *conditionJudge) verdict() readiness.Verdict {
 	switch {
 	case c.out.State == readiness.Ready, c.out.Reason != "":
 	case c.stale:
-		c.out.Reason = fmt.Sprintf("no condition has observed generation %v yet", c.generation)
+		c.out.Reason = cmp.Or(c.currentWords, fmt.Sprintf("no condition has observed generation %v yet", c.generation))
 	default:
 		c.out.Reason = "the object has no condition that matches the rule"
 	}
