@@ -52,7 +52,7 @@ func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectSta
 		if o.Status != inventory.NotReady || u == nil {
 			continue
 		}
-		if !kinds.IsBuiltIn(o.Key.Group) {
+		if !kinds.IsBuiltIn(o.Key.Group) || o.Key.Kind == kinds.Pod.Kind {
 			o.Reason = l.scrubReason(o.Reason)
 		}
 		switch {
@@ -76,7 +76,7 @@ func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectSta
 	}
 }
 
-// scrubReason masks the message of an operator, which may quote any Secret that it reads.
+// scrubReason masks the message of an operator, which may quote any Secret that it reads, or the values of a Pod.
 func (l look) scrubReason(reason string) string {
 	finder, err := l.newFinder()
 	if err != nil {

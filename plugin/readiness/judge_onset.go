@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
@@ -44,7 +45,7 @@ func (t Trouble) FindOnset(now time.Time) Onset {
 	o := Onset{Created: t.Pod.GetCreationTimestamp().Time, IsFailing: t.IsBroken()}
 	o.Began = o.Created
 	ready := FindCondition(t.Pod.Object, "Ready")
-	if start := pod.Status.StartTime; start != nil && ready.Changed.Sub(start.Time) > time.Second {
+	if hasBeenReady(ready, pod) {
 		o.WasReady = true
 		o.IsFailing = true
 		o.Began = ready.Changed
@@ -64,6 +65,12 @@ func (t Trouble) FindOnset(now time.Time) Onset {
 		}
 	}
 	return o
+}
+
+// hasBeenReady reports whether the condition Ready has changed since the start of its Pod.
+func hasBeenReady(ready Condition, pod *corev1.Pod) bool {
+	start := pod.Status.StartTime
+	return start != nil && ready.Changed.Sub(start.Time) > time.Second
 }
 
 // hasOutlivedCrashes reports whether a ready container has rarely crashed, or runs much longer than before its last crash.

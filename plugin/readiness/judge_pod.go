@@ -92,7 +92,7 @@ func JudgePod(p Pod) Trouble {
 	pod := readPod(p.Unstructured)
 	worst := Trouble{}
 	containers := listContainers(pod)
-	events := p.Events
+	events := DropPastProbes(p.Unstructured, p.Events)
 	hasStarted := slices.ContainsFunc(containers, func(c container) bool {
 		return c.State.Waiting == nil || !isCreating(c.waitingReason())
 	})
@@ -127,7 +127,7 @@ func JudgePod(p Pod) Trouble {
 	case hasFailed:
 		worst.Fault = Fault{}
 	case scheduled.Status == "False" && worst.rank < rankUnscheduled:
-		worst = Trouble{Reason: scheduled.Text(), rank: rankUnscheduled}
+		worst = Trouble{Reason: explainUnscheduled(scheduled, pod), rank: rankUnscheduled}
 	case pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName == "" && len(containers) == 0:
 		worst = Trouble{Reason: "not scheduled yet", rank: rankCreating}
 	case worst.rank == rankReady && ready.Status == "False" && ready.Reason != "ContainersNotReady":

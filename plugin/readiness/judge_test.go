@@ -161,3 +161,47 @@ func TestCountFailures(t *testing.T) {
 	assert.NoError(t, unstructured.SetNestedField(deleted.Object, begin.Format(time.RFC3339), "metadata", "deletionTimestamp"))
 	assert.Zero(t, Pod{Unstructured: failed}.CountFailures()+Pod{Unstructured: deleted}.CountFailures())
 }
+
+func TestProbeFailureBeforeReadinessIsDropped(t *testing.T) {
+	start := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	const ready, neverReady = `status: "True", lastTransitionTime: "2026-01-01T00:01:00Z"`, `status: "False", lastTransitionTime: "2026-01-01T00:00:00Z"`
+	const wasReady = `status: "False", lastTransitionTime: "2026-01-01T00:01:00Z"`
+	for name, c := range map[string]struct {
+		condition, probe string
+		second           int
+		stays            bool
+	}{
+		"before it became ready":   {ready, "Readiness", 50, false},
+		"in the same second":       {ready, "Startup", 60, false},
+		"since it is ready":        {ready, "Readiness", 61, true},
+		"liveness probe":           {ready, "Liveness", 50, true},
+		"it was never ready":       {neverReady, "Startup", 5, true},
+		"it was ready afterwards":  {wasReady, "Readiness", 5, false},
+		"it has ended a readiness": {wasReady, "Readiness", 59, true},
+	} {
+		pod := live(t, aWorkload("v1", "Pod", `status: {startTime: "2026-01-01T00:00:00Z", conditions: [{type: Ready, `+c.condition+`}],
+			containerStatuses: [{name: m, state: {running: {}}}]}`))
+		events := []Event{{Reason: "Unhealthy", Message: c.probe + " probe failed", Last: start.Add(time.Duration(c.second) * time.Second)}}
+		assert.Equal(t, c.stays, len(DropPastProbes(pod, events)) == 1, name)
+		assert.Equal(t, c.stays, strings.Contains(JudgePod(Pod{Unstructured: pod, Events: events}).Reason, "probe failed"), name)
+	}
+}
+
+func TestUnscheduledPodShowsWhatTheSchedulerNames(t *testing.T) {
+	const spec = `spec: {nodeSelector: {disk: gold, arch: arm}, initContainers: [{name: i, resources: {requests: {memory: 9Gi}}}],
+		containers: [{name: a, resources: {requests: {cpu: 2, memory: 1Gi, example.org/gpu: 1}}}, {name: b, resources: {requests: {cpu: 500m}}}],
+		affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [
+		{matchExpressions: [{key: zone, operator: In, values: [a, b]}, {key: spot, operator: DoesNotExist}]},
+		{matchFields: [{key: metadata.name, operator: In, values: [big]}]}]}}}}`
+	for message, want := range map[string]string{
+		"1 Insufficient cpu.":             " The Pod has the request cpu=2500m",
+		"1 Insufficient example.org/gpu.": " The Pod has the request example.org/gpu=1",
+		"1 Insufficient memory, 2 Insufficient cpu. preemption: 1 Insufficient cpu.": " The Pod has the request cpu=2500m and the request memory=9Gi",
+		"1 node(s) didn't match Pod's node affinity/selector.": " The Pod has the node selector arch=arm,disk=gold and the node affinity " +
+			"zone In (a, b), spot DoesNotExist or metadata.name In (big)",
+		"1 node(s) had untolerated taint(s).": "",
+	} {
+		pod := live(t, aWorkload("v1", "Pod", spec+`, status: {conditions: [{type: PodScheduled, status: "False", message: "`+message+`"}]}`))
+		assert.Equal(t, message+want, JudgePod(Pod{Unstructured: pod}).Reason)
+	}
+}
