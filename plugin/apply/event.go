@@ -50,7 +50,7 @@ type Event struct {
 	Op        plan.Op
 	// Reason is a text without the object's name. It may have several lines.
 	Reason string
-	// Details are further lines about a failure: conditions, events, the end of a log.
+	// Details are further lines about a failure: conditions, events, a part of a log.
 	Details []string
 	// Summary can replace Reason and Details of a failure. Its first line is the cause, or else the
 	// state of the object. It may be nil.

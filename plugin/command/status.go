@@ -102,7 +102,7 @@ func (o *statusOptions) addFlags(cmd *cobra.Command) {
 		"Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default",
 		flags.Output)
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready", flags.Output)
-	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready", flags.Output)
+	f.BoolVar(&o.logs, "logs", true, "Show the error in the log of a Pod that isn't ready", flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, options.ShowAddedHelp, flags.Output)
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods",
 		flags.Output)

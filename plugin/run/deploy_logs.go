@@ -85,7 +85,7 @@ func readPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod) (
 			Namespace: pod.GetNamespace(),
 			Pod:       pod.GetName(),
 			Container: name,
-		}, false, deployLogLines)
+		}, false, podlog.Limit{Lines: deployLogLines})
 		if err != nil {
 			lines = []string{podlog.DescribeError(err)}
 		}

@@ -58,7 +58,7 @@ type Report struct {
 	Type   ReportType
 	ID     ID
 	Reason string
-	// Details are further lines: conditions, events, the end of a log. Summary can replace Reason and Details.
+	// Details are further lines: conditions, events, a part of a log. Summary can replace Reason and Details.
 	Details, Summary []string
 	// Differences may be set for a failed workload.
 	Differences *facts.Differences

@@ -201,6 +201,6 @@ func (s *subject) describeFailure(c cause.Cause) Report {
 		failed.Details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
 	}
 	failed.Summary = c.Summarize(own)
-	failed.HasLog = c.Trouble.HasLog() && (c.HasLogLines || !s.config.ShowsLogs)
+	failed.HasLog = c.Trouble.HasLog() && (c.LogQuote != "" || !s.config.ShowsLogs)
 	return failed
 }

@@ -48,7 +48,7 @@ type Event struct {
 	// Reason is a sentence without the name of the object. It may have several lines.
 	Reason string `json:"reason,omitempty"`
 	// Details are additional lines about a failure, such as conditions, events and the
-	// last lines of logs.
+	// lines around the error in a log.
 	Details []string `json:"details,omitempty"`
 	// Summary replaces Reason and Details on a terminal. Its first line is the most telling one.
 	// It may be nil.

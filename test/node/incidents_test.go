@@ -84,6 +84,10 @@ func listIncidentsOfUnreadyObjects() map[string]incident {
 			cause: `unknown mode.*ConfigMap settings MODE changed by kubectl-patch`,
 			next:  `kubectl edit`, editor: "sed -i.old s/fats/fast/", shows: `settings edited`, cure: []string{restart},
 		},
+		"error above a stack": {
+			files: deploy(runs(`echo Error: no store; for i in $(seq 40); do echo "  at step$i"; done; exit 1`)),
+			cause: `exit code 1: Error: no store`, next: `logs`,
+		},
 		"removed key": {
 			files: settings + deploy(runs(forever, mode)), edits: []string{strings.Replace(repair, `"fast"`, "null", 1), restart},
 			cause: `key MODE`, next: `key.*ConfigMap settings`, cure: []string{repair},
@@ -99,7 +103,7 @@ func listIncidentsOfUnreadyObjects() map[string]incident {
 			files: set, edits: []string{`patch pod web-0 -p {"metadata":{"finalizers":["example.org/hold"]}}`, "delete pod web-0 --wait=false"}, object: "statefulset/web",
 			cause: `web-0.*example.org/hold`, next: `finalizer`, shows: `patched`, cure: []string{"get pods"},
 		},
-		"no room": {files: deploy(runs(forever, "resources: {requests: {cpu: 900}}")), cause: `Insufficient cpu`, next: `requests`, shows: `Allocatable`, cure: []string{"900", "1m"}},
+		"no room": {files: deploy(runs(forever, "resources: {requests: {cpu: 900}}")), cause: `Insufficient cpu.*request cpu=900`, next: `requests`, shows: `Allocatable`, cure: []string{"900", "1m"}},
 	}
 }
 

@@ -100,20 +100,44 @@ func (r *Reader) Lines(ctx context.Context, s Source, options cluster.LogOptions
 	}
 }
 
+// Limit selects the end of a log.
+type Limit struct {
+	Lines int
+	// Bytes may be 0 for no limit. A single line may exceed it.
+	Bytes int
+}
+
+var errTooLarge = errors.New("the lines exceed the limit of bytes")
+
 // Tail returns the last masked lines of a log. With previous, it prefers the container's last run.
-func (r *Reader) Tail(ctx context.Context, s Source, previous bool, maxLines int) ([]string, error) {
+func (r *Reader) Tail(ctx context.Context, s Source, previous bool, limit Limit) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+	texts, err := r.readTail(ctx, s, previous, limit)
+	switch {
+	case errors.Is(err, errTooLarge): // the server's own limit of bytes would cut off the newest lines
+		limit.Lines = max(limit.Lines/4, 1)
+		return r.Tail(ctx, s, previous, limit)
+	case err != nil && previous && !apierrors.IsForbidden(err): // the runtime may have deleted that log
+		return r.Tail(ctx, s, false, limit)
+	}
+	return texts, err
+}
+
+func (r *Reader) readTail(ctx context.Context, s Source, previous bool, limit Limit) ([]string, error) {
 	var texts []string
-	for line, err := range r.Lines(ctx, s, cluster.LogOptions{Previous: previous, Tail: int64(maxLines)}) {
-		if err != nil && previous && !apierrors.IsForbidden(err) { // the runtime may have deleted that log
-			return r.Tail(ctx, s, false, maxLines)
-		} else if err != nil {
+	size := 0
+	for line, err := range r.Lines(ctx, s, cluster.LogOptions{Previous: previous, Tail: int64(limit.Lines)}) {
+		if err != nil {
 			return nil, err
+		}
+		size += len(line.Text)
+		if limit.Bytes > 0 && size > limit.Bytes && limit.Lines > 1 {
+			return nil, errTooLarge
 		}
 		texts = append(texts, line.Text)
 	}
-	return texts[max(0, len(texts)-maxLines):], nil
+	return texts[max(0, len(texts)-limit.Lines):], nil
 }
 
 // DescribeError says why a log isn't shown.

@@ -1,5 +1,5 @@
 // Package cause explains why a live object isn't ready. It passes the Pods from package pods to the judge
-// in package readiness, and adds warnings and the end of a log. If a Pod waits for another object, that
+// in package readiness, and adds warnings and the error in a log (log.go). If a Pod waits for another object, that
 // object is the root (root.go). The cause of a custom resource is that of an object which it owns (owned.go).
 // Events tell what happened to the Pods that have ended or were deleted (losses.go).
 // apply, status and packages explain all use it.

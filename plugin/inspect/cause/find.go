@@ -24,7 +24,6 @@ const (
 	maxEvents = 3
 	// maxConditions is more than any built-in kind has.
 	maxConditions = 6
-	logLines      = 10
 )
 
 // Finder looks for causes at one moment. It is safe for concurrent use.
@@ -51,10 +50,10 @@ type Cause struct {
 	Summary []string
 	// Trouble is that of the most telling Pod. It isn't masked.
 	Trouble readiness.Trouble
-	// Log is the end of Details: the lines of the log, or the reason why they are missing.
+	// Log is the end of Details: the lines around the error in the log, or the reason why they are missing.
 	Log []string
-	// HasLogLines is set if Details have lines of a log.
-	HasLogLines bool
+	// LogQuote is the line of Log that names the error. It is empty if no log is shown.
+	LogQuote string
 	// IsOfLostPod is set if only the event of an ended or deleted Pod is known.
 	IsOfLostPod bool
 	// Root is masked. Its text leads Brief and Summary.
@@ -200,7 +199,7 @@ func (f Finder) listWarnings(
 	if err != nil {
 		return []string{"events can't be read: " + err.Error()}
 	}
-	for _, e := range events {
+	for _, e := range readiness.DropPastProbes(about, events) {
 		if !e.IsWarning() || isRepetition(e, reported) || len(lines) == maxEvents {
 			continue
 		}

@@ -95,11 +95,14 @@ status: {containerStatuses: [{name: c, state: {terminated: {exitCode: 1, message
 func TestSummaryStartsWithTheMostTellingLine(t *testing.T) {
 	trouble := readiness.Trouble{Pod: readiness.Pod{Unstructured: &unstructured.Unstructured{}}, Ending: readiness.Exited}
 	trouble.Pod.SetName("p")
-	summarize := func(log ...string) []string { return summarizePod(trouble, "exit code 2", nil, log) }
+	summarize := func(log ...string) []string {
+		return summarizePod(trouble, "exit code 2", nil, newExcerpt(trouble, log))
+	}
 	assert.Equal(t, []string{"exit code 2: panic: boom", "other lines in the log of Pod p:", "  start", "  \terror.go:1"},
 		summarize("start", "panic: boom", "", "\terror.go:1"))
 	assert.Equal(t, "exit code 2: KeyError: 'x'", summarize("Traceback", "KeyError: 'x'", "bye")[0])
 	assert.Equal(t, []string{"exit code 2: bye", "in Pod p"}, summarize("bye"))
+	assert.Equal(t, []string{"exit code 2", "in Pod p"}, summarize(" "))
 	trouble.Ending = readiness.KilledByProbe
-	assert.Equal(t, []string{"exit code 2", "the end of the log of Pod p:", "  bye"}, summarize("bye"))
+	assert.Equal(t, []string{"exit code 2", "log: bye", "in Pod p"}, summarize("bye"))
 }

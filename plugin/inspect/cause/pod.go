@@ -7,16 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
-
-// minCutBytes is the length from which the kubelet may have cut off the start of a termination message.
-const minCutBytes = 2048
-
-// maxShownBytes limits a line of a log in a cause.
-const maxShownBytes = 4096
 
 // Judge returns the troubles of a workload's Pods. It reads the events of the most telling Pod, since
 // a probe or a volume leaves no trace in a status.
@@ -32,29 +24,22 @@ func (f Finder) Judge(ctx context.Context, live *unstructured.Unstructured, all 
 
 // Describe returns a trouble as one masked line. It starts with the name of a workload's Pod.
 func (f Finder) Describe(ctx context.Context, live *unstructured.Unstructured, t readiness.Trouble) string {
-	if t.Pod.GetUID() == live.GetUID() {
-		return f.describeTrouble(ctx, t)
-	}
-	return "Pod " + t.Pod.GetName() + ": " + f.describeTrouble(ctx, t)
+	return namePod(live, t) + f.describeTrouble(t, f.readOutput(ctx, t))
 }
 
-func (f Finder) describeTrouble(ctx context.Context, t readiness.Trouble) string {
-	output := t.Output
-	if len(output) >= minCutBytes { // a part of a secret can't be masked
-		_, output, _ = strings.Cut(output, "\n")
+// namePod returns the start of a line about the Pod of a workload. It is empty for a bare Pod.
+func namePod(live *unstructured.Unstructured, t readiness.Trouble) string {
+	if t.Pod.GetUID() == live.GetUID() {
+		return ""
 	}
-	if t.OutputIsLog && !f.ShowsLogs {
-		output = ""
-	}
-	isLocked := output != "" && f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil
-	output = strings.TrimSpace(f.Logs.Scrub(output))
-	if output == "" {
+	return "Pod " + t.Pod.GetName() + ": "
+}
+
+func (f Finder) describeTrouble(t readiness.Trouble, output excerpt) string {
+	if output.quote == "" {
 		return f.Logs.Scrub(t.Reason)
-	} else if isLocked {
-		output = mask.Hidden
 	}
-	lines := strings.Split(output, "\n")
-	return f.Logs.Scrub(t.Reason) + ": " + strings.TrimSpace(lines[findErrorLine(lines)])
+	return f.Logs.Scrub(t.Reason) + ": " + output.quote
 }
 
 // ExplainPod reads the log and the warnings of a Pod in trouble. live is its workload, or the Pod itself.
@@ -65,22 +50,26 @@ func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured,
 	log, remarks := f.readLog(ctx, t, unlockErr)
 	warnings := f.listWarnings(ctx, t.Pod.Unstructured, t.Reason+": "+t.Output, unlockErr == nil)
 	f.scrub(warnings, remarks)
-	c := Cause{Trouble: t, Headline: f.Describe(ctx, live, t), HasLogLines: len(log) > 0, subject: live}
-	c.Summary = summarizePod(t, f.describeTrouble(ctx, t), slices.Concat(warnings, remarks), log)
-	for _, line := range log {
-		remarks = append(remarks, "log "+t.Pod.GetName()+"/"+t.Container+": "+line)
+	output := f.readOutput(ctx, t)
+	isCopyOfLog := t.OutputIsLog && log.quote != "" && output.lastLine == log.lastLine
+	if isCopyOfLog { // the kubelet has only copied the end, which may lack the error
+		output = log
 	}
-	c.Log = remarks
-	c.Observations = warnings
+	trouble := f.describeTrouble(t, output)
+	c := Cause{Trouble: t, Headline: namePod(live, t) + trouble, Observations: warnings, Log: remarks, subject: live}
+	c.Summary = summarizePod(t, trouble, slices.Concat(warnings, remarks), log)
+	prefix := "log " + t.Pod.GetName() + "/" + t.Container + ": "
+	for _, line := range log.lines {
+		c.Log = append(c.Log, prefix+line)
+	}
 	if !strings.HasSuffix(readiness.Of(live).Reason, c.Headline) { // the verdict on a bare Pod may have it
 		c.Brief = []string{c.Headline}
 	}
-	c.Details = slices.Concat(c.Brief, warnings, remarks)
-	switch {
-	case len(log) > 0:
-		c.Brief = append(c.Brief, remarks[findErrorLine(log)])
-	case len(remarks) > 0:
-		c.Brief = append(c.Brief, remarks[0])
+	c.Details = slices.Concat(c.Brief, warnings, c.Log)
+	c.Brief = append(c.Brief, remarks...)
+	if log.quote != "" {
+		c.LogQuote = prefix + log.quote
+		c.Brief = append(c.Brief, c.LogQuote)
 	}
 	return c
 }
@@ -94,7 +83,7 @@ func (f Finder) DescribePod(ctx context.Context, live *unstructured.Unstructured
 	if len(troubles) > 0 && readiness.Of(live).State != readiness.Ready {
 		trouble = troubles[0]
 	}
-	return f.describeTrouble(ctx, trouble)
+	return f.describeTrouble(trouble, f.readOutput(ctx, trouble))
 }
 
 // ExplainPast is ExplainPod for the last restart or the eviction of a Pod, see readiness.JudgePast.
@@ -102,27 +91,6 @@ func (f Finder) ExplainPast(ctx context.Context, live, pod *unstructured.Unstruc
 	events, _ := f.Pods.ListEvents(ctx, pod) // ExplainPod reports the error
 	trouble, _ := readiness.JudgePast(readiness.Pod{Unstructured: pod, Events: events})
 	return f.ExplainPod(ctx, live, trouble)
-}
-
-// readLog returns the last lines of the container in trouble, or a remark why they are missing.
-func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr error) (lines, remarks []string) {
-	if !f.ShowsLogs || !t.HasLog() {
-		return nil, nil
-	}
-	source := podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}
-	lines, err := f.Logs.Tail(ctx, source, t.Previous, logLines)
-	if err != nil {
-		if unlockErr != nil {
-			err = unlockErr
-		}
-		return nil, []string{podlog.DescribeError(err)}
-	}
-	for i, line := range lines { // they are masked, so they may be cut
-		if len(line) > maxShownBytes {
-			lines[i] = strings.ToValidUTF8(line[:maxShownBytes], "") + "…"
-		}
-	}
-	return lines, nil
 }
 
 // addStuckPod names a Pod that neither a fix nor a rollback reaches.

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,42 +9,30 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// errorLine matches a log line that probably names the reason of a crash.
-var errorLine = regexp.MustCompile(`(?i)^\S.*\b(panic|fatal|\w*error|\w*exception)\b|^(panic|fatal|\w*error|\w*exception)\b`)
-
-// summarizePod returns the Summary for a Pod. first describes its trouble.
-func summarizePod(t readiness.Trouble, first string, remarks, log []string) []string {
-	pod := "Pod " + t.Pod.GetName()
-	heading := "the end of the log of " + pod + ":"
-	lines := slice.Filter(log, func(line string) bool { return strings.TrimSpace(line) != "" })
-	if len(lines) > 0 && t.Ending == readiness.Exited && t.Output == "" {
-		first += ": " + strings.TrimSpace(lines[findErrorLine(lines)])
+// summarizePod returns the Summary for a Pod. trouble is its first line. The quote of the log completes that line if
+// the program has ended itself. Otherwise the quote may not be the cause, and gets a line of its own.
+func summarizePod(t readiness.Trouble, trouble string, remarks []string, log excerpt) []string {
+	out := []string{trouble}
+	switch {
+	case log.quote == "", strings.HasSuffix(trouble, ": "+log.quote):
+	case t.Ending == readiness.Exited && t.Output == "":
+		out[0] += ": " + log.quote
+	default:
+		out = append(out, "log: "+log.quote)
 	}
-	isShown := func(line string) bool { return strings.HasSuffix(first, ": "+strings.TrimSpace(line)) }
-	if slices.ContainsFunc(lines, isShown) {
-		lines = slices.DeleteFunc(lines, isShown)
-		heading = "other lines in the log of " + pod + ":"
+	out = append(out, remarks...)
+	others := slice.Reject(log.lines, func(line string) bool {
+		text := strings.TrimSpace(line)
+		return text == "" || text == log.quote
+	})
+	if len(others) == 0 {
+		return append(out, "in Pod "+t.Pod.GetName())
 	}
-	out := append([]string{first}, remarks...)
-	if len(lines) == 0 {
-		return append(out, "in "+pod)
-	}
-	out = append(out, heading)
-	for _, line := range lines {
+	out = append(out, "other lines in the log of Pod "+t.Pod.GetName()+":")
+	for _, line := range others {
 		out = append(out, "  "+line)
 	}
 	return out
-}
-
-// findErrorLine returns the last line that names an error, or else the last line. Indented lines
-// are frames of a stack trace.
-func findErrorLine(lines []string) int {
-	for i, line := range slices.Backward(lines) {
-		if errorLine.MatchString(line) {
-			return i
-		}
-	}
-	return len(lines) - 1
 }
 
 // isRepetition reports whether an event adds nothing to a text.

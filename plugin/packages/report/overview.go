@@ -75,7 +75,7 @@ type Explanation struct {
 	Why    string `json:"why,omitempty"`
 	// AwaitsWorkloads is set unless an earlier step, such as a hook or a template, holds the application.
 	AwaitsWorkloads bool `json:"-"`
-	// Log has the masked end of the log of a container in trouble, or the reason why it is missing.
+	// Log has the masked lines around the error of a container in trouble, or the reason why they are missing.
 	Log []string `json:"log,omitempty"`
 	// Running describes the hooks and tasks that run now.
 	Running []string `json:"running,omitempty"`

@@ -47,10 +47,7 @@ func (o *Observer) prepareCause(id wait.ID, live *unstructured.Unstructured, rep
 
 func (o *Observer) readCrash(r wait.ReadCrash) wait.Crash {
 	c := o.newFinder(pods.NewReader(o.Client)).ExplainPod(o.ctx, r.Live, r.Trouble)
-	if !c.HasLogLines {
-		return wait.Crash{ID: r.ID}
-	}
-	return wait.Crash{ID: r.ID, Line: c.Brief[len(c.Brief)-1]}
+	return wait.Crash{ID: r.ID, Line: c.LogQuote}
 }
 
 // keepLog prefers the log of an earlier crash to none, and to that of a container that still runs.
@@ -58,8 +55,8 @@ func (o *Observer) keepLog(r wait.KeepLog) {
 	earlier := o.lastCrashes[r.ID]
 	explain := sync.OnceValue(func() cause.Cause {
 		c := o.newFinder(pods.NewReader(o.Client)).ExplainPod(o.ctx, r.Live, r.Trouble)
-		isUseless := !c.HasLogLines || r.Trouble.Ending == readiness.NotEnded
-		if earlier != nil && isUseless && earlier().HasLogLines {
+		isUseless := c.LogQuote == "" || r.Trouble.Ending == readiness.NotEnded
+		if earlier != nil && isUseless && earlier().LogQuote != "" {
 			return earlier()
 		}
 		return c

@@ -98,7 +98,7 @@ func readPodLog(
 	for _, container := range pod.ListStarted() {
 		source := podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: container}
 		name := pod.GetName() + "/" + container
-		lines, err := reader.Tail(ctx, source, trouble.Container == container && trouble.Previous, tail)
+		lines, err := reader.Tail(ctx, source, trouble.Container == container && trouble.Previous, podlog.Limit{Lines: tail})
 		if err != nil {
 			warn(name + ": " + err.Error())
 		}
