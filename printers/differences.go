@@ -15,7 +15,7 @@ const maxDifferentKeys = 4
 
 // DifferenceLines returns the block below a cause. d may be nil. The lines aren't escaped.
 func DifferenceLines(d *facts.Differences) []string {
-	if d == nil {
+	if d == nil || (d.IsEmpty() && len(d.NotChecked) == 0) {
 		return nil
 	}
 	lines := []string{"Different from what was applied:"}
@@ -24,7 +24,7 @@ func DifferenceLines(d *facts.Differences) []string {
 	}
 	shown, rest := d.Split()
 	for _, item := range shown {
-		parts := []string{nameDifference(item), describeValues(item), item.Action + describeAuthor(item)}
+		parts := []string{nameDifference(item), describeValues(item), describeAction(item)}
 		lines = append(lines, "  "+strings.Join(slice.Reject(parts, func(part string) bool { return part == "" }), "  "))
 	}
 	if len(rest) > 0 {
@@ -50,6 +50,13 @@ func describeValues(d facts.Difference) string {
 		return d.Before + " → " + d.After
 	}
 	return d.Before + d.After
+}
+
+func describeAction(d facts.Difference) string {
+	if d.Type == facts.InDigest {
+		return "same tag, but ready Pod " + d.Name + " runs another digest"
+	}
+	return d.Action + describeAuthor(d)
 }
 
 func describeAuthor(d facts.Difference) string {

@@ -42,12 +42,19 @@ func TestDifferencesTakeFiveLines(t *testing.T) {
 		{Type: facts.InObject, Action: facts.Created, Kind: "Service", Name: "shop", Revision: 3},
 		{Type: facts.InTemplate, Action: facts.Removed, Path: "containers[app].env[MODE]", Before: "fast"},
 	}
+	injected := facts.Difference{Type: facts.InAdmission, Action: facts.Added, Path: "containers[app].env[REGION]", InReadyPod: true}
+	digest := facts.Difference{
+		Type: facts.InDigest, Action: facts.Changed, Path: "containers[app].image",
+		Before: "web:1@sha256:111111111111", After: "web:1@sha256:222222222222", Kind: "Pod", Name: "web-0",
+	}
 	unchecked := []string{"Secret login (forbidden)"}
 	m := facts.ManifestStatus{Manifest: "web"}
 	for _, d := range []*facts.Differences{
 		{ReadyRevision: 2, Items: items},
 		{Items: items, NotChecked: unchecked, More: "kubectl tazuna status web deployment/nginx -o yaml"},
 		{NotChecked: unchecked},
+		{Items: []facts.Difference{injected}},
+		{Items: []facts.Difference{injected, digest}},
 	} {
 		m.Objects = append(m.Objects, facts.ObjectStatus{Resource: nginx, Status: "NotReady", Differences: d})
 	}

@@ -27,7 +27,7 @@ func listRemarks(o facts.ObjectStatus, now time.Time) (lines []string) {
 		lines = append(lines, "warning"+withPrefix(", ", formatAge(w.Time, now))+": "+w.Message)
 	}
 	c := o.Change
-	if c != nil && (o.Differences == nil || len(o.Differences.Items) == 0) {
+	if c != nil && o.Differences.IsEmpty() {
 		author := c.Manager
 		if c.Revision > 0 {
 			author = fmt.Sprint("revision ", c.Revision)

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,10 +17,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // limitRangerAnnotation lists the resources that the LimitRanges of a namespace have set.
 const limitRangerAnnotation = "kubernetes.io/limit-ranger"
+
+// tokenVolumePrefix starts the name of the volume with the token of the ServiceAccount. The rest is random.
+const tokenVolumePrefix = "kube-api-access-"
 
 // comparePod returns the differences between the Pod in trouble and its template. The server notes the field managers
 // before admission runs. So a field that admission has added has no manager, unlike the defaults and the
@@ -32,9 +37,13 @@ func (s *search) comparePod(ctx context.Context) (items []item) {
 		return nil
 	}
 	owners := s.readAuthors(pod.Object)
-	template, _ = normalize(withoutNodeTolerations(template))
-	admitted, _ := normalize(withoutNodeTolerations(pod.Object))
+	template = normalizePod(template)
+	admitted := normalizePod(pod.Object)
 	masked := s.maskSides(template, admitted)
+	var readyPods []map[string]any
+	for _, ready := range s.listReadyPods() {
+		readyPods = append(readyPods, normalizePod(ready.Object))
+	}
 	for _, c := range compareTemplates(template, admitted) {
 		found := owners.find(c.path)
 		switch {
@@ -45,6 +54,10 @@ func (s *search) comparePod(ctx context.Context) (items []item) {
 			it := s.describe(c, masked, false)
 			it.Type = facts.InAdmission
 			it.Author = s.findLimitRange(ctx, pod, c.path)
+			it.IsLimit = hasField(c.path, "limits")
+			if slices.ContainsFunc(readyPods, c.isIn) {
+				it = it.markInReadyPod()
+			}
 			items = append(items, it)
 		}
 	}
@@ -65,7 +78,39 @@ func isOrdinary(c change) bool {
 	case "labels", "annotations":
 		return name == limitRangerAnnotation || strings.HasPrefix(name, "topology.kubernetes.io/")
 	}
-	return strings.HasPrefix(volume, "kube-api-access-")
+	return strings.HasPrefix(volume, tokenVolumePrefix)
+}
+
+// markInReadyPod also drops the words of the value from the terms. Most logs have a word such as "true" or "all".
+func (it item) markInReadyPod() item {
+	hasDigit := func(term string) bool { return strings.ContainsFunc(term, unicode.IsDigit) }
+	it.InReadyPod = true
+	it.terms = slices.Concat(it.terms[:1], slice.Filter(it.terms[1:], hasDigit))
+	return it
+}
+
+// isIn reports whether another Pod has the value that admission has set.
+func (c change) isIn(pod map[string]any) bool {
+	value := fields.Lookup(pod, c.path).V
+	added := subtract(c.after, c.before)
+	switch {
+	case c.after == nil || value == nil:
+		return false
+	case added != nil && subtract(c.before, c.after) == nil: // a release may have changed the other items of the list
+		return subtract(added, value) == nil
+	}
+	return len(slice.Reject(compareValues(c.path, value, c.after), isTokenName)) == 0
+}
+
+func isTokenName(c change) bool {
+	name, _ := c.after.(string)
+	return strings.HasPrefix(name, tokenVolumePrefix)
+}
+
+// normalizePod prepares a Pod or a template for the comparison of admission.
+func normalizePod(pod map[string]any) map[string]any {
+	normal, _ := normalize(withoutNodeTolerations(pod))
+	return normal
 }
 
 // withoutNodeTolerations drops the tolerations for the conditions of nodes, which every Pod gets.

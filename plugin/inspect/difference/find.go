@@ -99,7 +99,7 @@ func (f Finder) Find(ctx context.Context, recorded *unstructured.Unstructured, c
 		return Result{}
 	}
 	b := s.findBaseline()
-	items := slices.Concat(s.compareReleases(b), b.edits, s.compareSettings(ctx, b), s.compareObjects(ctx, b), s.comparePod(ctx))
+	items := slices.Concat(s.compareDigests(), s.compareReleases(b), b.edits, s.compareSettings(ctx, b), s.compareObjects(ctx, b), s.comparePod(ctx))
 	result := Result{
 		Repair:                 s.chooseRepair(ctx, b, items),
 		Restart:                s.findRestart(),

@@ -1,6 +1,10 @@
 package facts
 
-import "time"
+import (
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+)
 
 // MaxDifferenceLines limits the Differences of one object on a screen.
 const MaxDifferenceLines = 5
@@ -17,13 +21,24 @@ type Differences struct {
 	More string `json:"-"`
 }
 
-// Split returns the items for a screen, and the rest. NotChecked and the count of the rest each take a line.
+// Split returns the items that a screen shows, and those that it only counts. NotChecked and that count each take a line.
+// Neither list has an injected field that a ready Pod has too, unless it is a limit or the failure mentions it.
 func (d *Differences) Split() (shown, rest []Difference) {
+	items := slice.Filter(d.Items, func(it Difference) bool { return !it.InReadyPod || it.IsLimit || it.InMessage })
 	room := MaxDifferenceLines - min(len(d.NotChecked), 1)
-	if len(d.Items) <= room {
-		return d.Items, nil
+	if len(items) <= room {
+		return items, nil
 	}
-	return d.Items[:room-1], d.Items[room-1:]
+	return items[:room-1], items[room-1:]
+}
+
+// IsEmpty reports whether a screen shows no item. d may be nil.
+func (d *Differences) IsEmpty() bool {
+	if d == nil {
+		return true
+	}
+	shown, _ := d.Split()
+	return len(shown) == 0
 }
 
 // The values of Difference.Type.
@@ -32,6 +47,8 @@ const (
 	InSetting   = "setting"
 	InObject    = "object"
 	InAdmission = "admission"
+	// InDigest means that a ready Pod runs another digest of the same tag. Kind and Name are those of that Pod.
+	InDigest = "digest"
 )
 
 // The values of Difference.Action.
@@ -63,4 +80,8 @@ type Difference struct {
 	Author    string    `json:"author,omitempty"`
 	Time      time.Time `json:"time,omitzero"`
 	InMessage bool      `json:"inMessage,omitempty"`
+	// InReadyPod is set if admission has given a ready Pod of the workload the same value.
+	InReadyPod bool `json:"inReadyPod,omitempty"`
+	// IsLimit is set for an injected resource limit. It may suffice for the ready Pod, and not for a new release.
+	IsLimit bool `json:"-"`
 }
