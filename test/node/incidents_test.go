@@ -44,7 +44,7 @@ func listIncidentsOfReadyObjects() map[string]incident {
 	const once, volume, mount = "[ -e /v/once ] && exec sleep 9999; touch /v/once; ", ", volumes: [{name: v, emptyDir: {}}]", "volumeMounts: [{name: v, mountPath: /v}]"
 	return map[string]incident{
 		"memory leak": {
-			files: deploy(runs(once+"sleep 5; exec dd if=/dev/zero of=/dev/null bs=100M count=1", mount, "resources: {limits: {memory: 32Mi}}") + volume),
+			files: deploy(runs(once+"sleep 5; dd if=/dev/zero of=/dev/null bs=100M count=1 && exec sleep 9999", mount, "resources: {limits: {memory: 32Mi}}") + volume),
 			cause: `1/1.*restarted 1 time.*exit code 137`, next: `memory limit`, cure: []string{"32Mi", "300Mi"},
 		},
 		"liveness probe": {
