@@ -44,7 +44,7 @@ func listIncidentsOfReadyObjects() map[string]incident {
 	const once, volume, mount = "[ -e /v/once ] && exec sleep 9999; touch /v/once; ", ", volumes: [{name: v, emptyDir: {}}]", "volumeMounts: [{name: v, mountPath: /v}]"
 	return map[string]incident{
 		"memory leak": {
-			files: deploy(runs(once+"sleep 5; exec dd if=/dev/zero of=/dev/null bs=100M count=1", mount, "resources: {limits: {memory: 32Mi}}") + volume),
+			files: deploy(runs(once+"sleep 5; dd if=/dev/zero of=/dev/null bs=100M count=1 && exec sleep 9999", mount, "resources: {limits: {memory: 32Mi}}") + volume),
 			cause: `1/1.*restarted 1 time.*exit code 137`, next: `memory limit`, cure: []string{"32Mi", "300Mi"},
 		},
 		"liveness probe": {
@@ -84,6 +84,10 @@ func listIncidentsOfUnreadyObjects() map[string]incident {
 			cause: `unknown mode.*ConfigMap settings MODE changed by kubectl-patch`,
 			next:  `kubectl edit`, editor: "sed -i.old s/fats/fast/", shows: `settings edited`, cure: []string{restart},
 		},
+		"error above a stack": {
+			files: deploy(runs(`echo Error: no store; for i in $(seq 40); do echo "  at step$i"; done; exit 1`)),
+			cause: `exit code 1: Error: no store`, next: `logs`,
+		},
 		"removed key": {
 			files: settings + deploy(runs(forever, mode)), edits: []string{strings.Replace(repair, `"fast"`, "null", 1), restart},
 			cause: `key MODE`, next: `key.*ConfigMap settings`, cure: []string{repair},
@@ -99,7 +103,7 @@ func listIncidentsOfUnreadyObjects() map[string]incident {
 			files: set, edits: []string{`patch pod web-0 -p {"metadata":{"finalizers":["example.org/hold"]}}`, "delete pod web-0 --wait=false"}, object: "statefulset/web",
 			cause: `web-0.*example.org/hold`, next: `finalizer`, shows: `patched`, cure: []string{"get pods"},
 		},
-		"no room": {files: deploy(runs(forever, "resources: {requests: {cpu: 900}}")), cause: `Insufficient cpu`, next: `requests`, shows: `Allocatable`, cure: []string{"900", "1m"}},
+		"no room": {files: deploy(runs(forever, "resources: {requests: {cpu: 900}}")), cause: `Insufficient cpu.*request cpu=900`, next: `requests`, shows: `Allocatable`, cure: []string{"900", "1m"}},
 	}
 }
 
