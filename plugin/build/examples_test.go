@@ -86,7 +86,7 @@ func (e example) check(t *testing.T) string {
 	}
 	var document any
 	first, _, _ := strings.Cut(e.text, "\n---\n")
-	require.NoError(t, yaml.UnmarshalStrict(withoutVars(first), &document), "%s:\n%s", e.name, e.text)
+	require.NoError(t, yaml.UnmarshalStrict(withoutTemplates(first), &document), "%s:\n%s", e.name, e.text)
 	if list, ok := document.([]any); ok {
 		if first, _ := list[0].(map[string]any); first["type"] == nil {
 			return "part" // part of a Prometheus rule
@@ -131,15 +131,17 @@ func (e example) check(t *testing.T) string {
 	return "objects"
 }
 
-// withoutVars replaces each variable of an environment with a word, so that the text is YAML.
-func withoutVars(text string) []byte {
+// withoutTemplates replaces each variable of an environment with a word, and drops the lines of conditions, so that
+// the text is YAML.
+func withoutTemplates(text string) []byte {
+	text = regexp.MustCompile(`(?m)^ *\{\{- (if .*|end) }}$`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`\{\{ \.Vars\.\w+ }}`).ReplaceAll([]byte(text), []byte("word"))
 }
 
 func (e example) checkTazuna(t *testing.T) {
 	t.Helper()
 	var document any
-	require.NoError(t, yaml.UnmarshalStrict(withoutVars(e.text), &document), "%s:\n%s", e.name, e.text)
+	require.NoError(t, yaml.UnmarshalStrict(withoutTemplates(e.text), &document), "%s:\n%s", e.name, e.text)
 	require.NoError(t, schemaOf(t, "tazuna.v1.json").Validate(document), "%s:\n%s", e.name, e.text)
 	options := config.LoadOptions{
 		Types:    ConfigTypes(),
