@@ -33,6 +33,7 @@ func (s hookStart) checkNeeds(ctx context.Context) (out []finding) {
 	h := s.hook
 	user := &view.Change{Object: &plan.Object{Ref: h.Ref, Desired: h.Object}, After: h.Object.Body}
 	var late, absent []string
+	isCertain := !s.followsCreator()
 	for _, n := range listNeeds(h.Ref, h.Object.Body) {
 		holder, err := s.findHolder(ctx, n)
 		if n.isMetBy(holder) || s.isExpected(user, n, holder) {
@@ -48,6 +49,7 @@ func (s hookStart) checkNeeds(ctx context.Context) (out []finding) {
 			late = append(late, n.String())
 		default:
 			absent = append(absent, n.String())
+			isCertain = isCertain || s.Deletes(n.ref) || s.hooks[n.ref] != nil // the run itself removes it
 		}
 	}
 	if len(late) > 0 {
@@ -56,8 +58,7 @@ func (s hookStart) checkNeeds(ctx context.Context) (out []finding) {
 	}
 	if len(absent) > 0 {
 		f := warn(h.Name(), "can't start as a %s hook: it needs %s, which is missing then", h.Event, listOnce(absent))
-		mayBeInjected := s.Creates(newRef(kinds.Namespace, "", h.Ref.Namespace)) // controllers fill new namespaces
-		out = append(out, f.noteIf(s.isHarmless() || mayBeInjected).causedBy(user))
+		out = append(out, f.noteIf(s.isHarmless() || !isCertain).causedBy(user))
 	}
 	return out
 }
@@ -68,6 +69,17 @@ func listOnce(names []string) string {
 }
 
 func (s hookStart) isHarmless() bool { return s.hook.IsDetached || kinds.IsIdle(s.hook.Object.Body) }
+
+// followsCreator reports whether the run first starts a program or an operator, which may create objects that no file
+// names. Controllers also fill a new namespace.
+func (s hookStart) followsCreator() bool {
+	mayCreate := func(ref object.Ref) bool { return kinds.IsWorkload(ref) || !kinds.IsBuiltIn(ref.Group) }
+	isEarlierHook := func(h plan.HookRun) bool { return mayCreate(h.Ref) }
+	isEarlierChange := func(c *view.Change) bool { return mayCreate(c.Ref) && s.isWrittenBefore(c.Object) }
+	return s.Creates(newRef(kinds.Namespace, "", s.hook.Ref.Namespace)) ||
+		slices.ContainsFunc(s.hookRuns[:s.position], isEarlierHook) ||
+		slices.ContainsFunc(s.ListChanges(), isEarlierChange)
+}
 
 // findHolder returns the needed object as the hook finds it, or nil.
 func (s hookStart) findHolder(ctx context.Context, n need) (map[string]any, error) {
