@@ -63,6 +63,7 @@ type Client struct {
 	limited      bool // requests need a slot of the limiter
 	throttle     *throttle
 	outage       *outage
+	login        *login
 	warnings     *Warnings
 	retryFor     time.Duration
 	jitter       func() float64
@@ -154,6 +155,10 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 		return nil, fmt.Errorf("prepare the connection to %s: %w", cfg.Host, err)
 	}
 	o = withDefaults(o)
+	credentials, err := newLogin(cfg, o.Clock)
+	if err != nil {
+		return nil, fmt.Errorf("prepare the login to %s: %w", cfg.Host, err)
+	}
 	return &Client{
 		getter:       o.Getter,
 		http:         httpClient,
@@ -165,6 +170,7 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 		limited:      o.MaxRequests > 0,
 		throttle:     newThrottle(),
 		outage:       &outage{},
+		login:        credentials,
 		warnings:     warnings,
 		retryFor:     o.RetryFor,
 		jitter:       rand.Float64,

@@ -34,6 +34,7 @@
 //     once more after each InvalidateDiscovery.
 //   - When the context is cancelled, a write in progress may finish. No new request
 //     starts, and no pause between attempts continues.
+//   - After two failures of a credential plugin in a row, reads share the error for five seconds.
 //   - Texts from the server are scrubbed if they concern an object with secret values.
 //     This happens before they appear in an error, a warning or a logged header. Bodies
 //     are never logged.

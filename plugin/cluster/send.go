@@ -84,6 +84,9 @@ func (c *Client) open(ctx context.Context, r *request) (*http.Response, error) {
 	if err := c.throttle.wait(ctx); err != nil {
 		return nil, err
 	}
+	if err := c.login.check(ctx, r.writes()); err != nil {
+		return nil, err
+	}
 	req, err := c.httpRequest(ctx, r)
 	if err != nil {
 		return nil, err
