@@ -20,7 +20,34 @@ type author struct {
 	name     string
 	time     time.Time
 	isByHand bool
-	paths    []object.Path
+	owned    fieldTree
+}
+
+// fieldTree has positions in an object, by their steps. A tree without children is an owned field.
+type fieldTree map[string]fieldTree
+
+func (t fieldTree) add(path object.Path) {
+	for _, step := range path {
+		if t[step] == nil {
+			t[step] = fieldTree{}
+		}
+		t = t[step]
+	}
+}
+
+// isRelated reports whether the tree has a field, a part of it, or an atomic field around it.
+func (t fieldTree) isRelated(path object.Path) bool {
+	for i, step := range path {
+		t = t[step]
+		if t == nil {
+			return false
+		}
+		if len(t) == 0 && i < len(path)-1 {
+			// The owner of an empty mapping has the same entry as the owner of an atomic one.
+			return step != "resources" && step != "securityContext"
+		}
+	}
+	return true
 }
 
 // authors knows who has written the fields of a live object.
@@ -40,10 +67,11 @@ func (s *search) readAuthors(body map[string]any) authors {
 			name:     o.Author.Manager,
 			time:     ptr.Deref(o.Author.Time, time.Time{}),
 			isByHand: s.Rules.IsByHand(o.Author.Manager, o.Author.Operation),
+			owned:    fieldTree{},
 		}
 		o.Fields.Leaves().Iterate(func(path fieldpath.Path) {
 			if located := finder.Locate(body, path); len(located) == len(path) {
-				a.paths = append(a.paths, located)
+				a.owned.add(located)
 			}
 		})
 		found.all = append(found.all, a)
@@ -58,15 +86,7 @@ func (a authors) find(path fieldpath.Path) []author {
 	if len(wanted) < len(path) {
 		return nil
 	}
-	isRelated := func(owned object.Path) bool {
-		// The owner of an empty mapping has the same entry as the owner of an atomic one.
-		if len(owned) < len(wanted) && slices.Contains([]string{"resources", "securityContext"}, owned[len(owned)-1]) {
-			return false
-		}
-		common := min(len(owned), len(wanted))
-		return slices.Equal(owned[:common], wanted[:common])
-	}
-	return slice.Filter(a.all, func(one author) bool { return slices.ContainsFunc(one.paths, isRelated) })
+	return slice.Filter(a.all, func(one author) bool { return one.owned.isRelated(wanted) })
 }
 
 // findDeployers also recognises a program that embeds Helm. Its manager has another name, and has created the container.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -64,18 +65,24 @@ func newKeyItem(ref object.Ref, key, action string) item {
 
 // listReleasedKeys also compares an object that has a generated name with its predecessor.
 func (s *search) listReleasedKeys(b baseline, ref object.Ref) (items []item) {
-	read := func(r revision) map[string]any { return r.body(s.findPredecessor(r, ref)) }
-	isRenamed := s.findPredecessor(b.ready, ref) != ref && read(b.ready) != nil && read(s.Past.current()) != nil
+	known := map[int]*setting{}
+	read := func(r revision) *setting {
+		if known[r.Number] == nil {
+			known[r.Number] = s.newSetting(r.body(s.findPredecessor(r, ref)))
+		}
+		return known[r.Number]
+	}
+	isRenamed := s.findPredecessor(b.ready, ref) != ref && read(b.ready).exists && read(s.Past.current()).exists
 	if !isRenamed && !s.hasComparableChange(b, ref) {
 		return nil
 	}
-	before := readData(read(b.ready))
-	after := readData(read(s.Past.current()))
-	for _, key := range slices.Sorted(slices.Values(fields.Keys(before, after))) {
-		if !object.Equal(before[key], after[key]) {
-			it := newKeyItem(ref, key, nameAction(before[key], after[key]))
-			it.terms = s.listValueTerms(read(b.ready), read(s.Past.current()), key)
-			items = append(items, s.Past.attribute(it, func(r revision) any { return readData(read(r))[key] }))
+	before := read(b.ready)
+	after := read(s.Past.current())
+	for _, key := range fields.Keys(before.data, after.data) {
+		if !object.Equal(before.data[key], after.data[key]) {
+			it := newKeyItem(ref, key, nameAction(before.data[key], after.data[key]))
+			it.terms = listValueTerms(before, after, key)
+			items = append(items, s.Past.attribute(it, func(r revision) any { return read(r).data[key] }))
 		}
 	}
 	return items
@@ -94,21 +101,21 @@ func (s *search) findPredecessor(r revision, ref object.Ref) object.Ref {
 // listEditedKeys returns the keys that were written outside of the record's releases. live is nil if it doesn't exist.
 func (s *search) listEditedKeys(b baseline, ref object.Ref, live map[string]any) (items []item) {
 	current := s.Past.current()
-	applied := readData(current.body(ref))
-	data := readData(live)
+	applied := s.newSetting(current.body(ref))
+	written := s.newSetting(live)
 	owners := s.readAuthors(live)
 	mayBeRecorded := current.has(ref) || s.Past.err != nil
-	for _, key := range slices.Sorted(slices.Values(fields.Keys(applied, data))) {
-		it := newKeyItem(ref, key, nameAction(applied[key], data[key]))
+	for _, key := range fields.Keys(applied.data, written.data) {
+		it := newKeyItem(ref, key, nameAction(applied.data[key], written.data[key]))
 		found := slices.Concat(owners.find(fields.Path([]string{"data", key})), owners.find(fields.Path([]string{"binaryData", key})))
 		switch {
 		case it.Action == facts.Removed && current.IsGood():
 			items = append(items, it)
 		case len(found) == 0, found[0].time.Before(b.since):
 		case mayBeRecorded && slices.ContainsFunc(found, s.isDeployer):
-		case current.body(ref) != nil:
-			it.isRestored = object.Equal(applied[key], data[key])
-			it.terms = s.listValueTerms(current.body(ref), live, key)
+		case applied.exists:
+			it.isRestored = object.Equal(applied.data[key], written.data[key])
+			it.terms = listValueTerms(applied, written, key)
 			items = append(items, it.withAuthor(found[0]))
 		case found[0].time.After(b.since):
 			it.Action = facts.Written
@@ -151,14 +158,23 @@ func (s *search) listRestoredKeys(b baseline, ref object.Ref, live map[string]an
 	return items
 }
 
+// setting is one version of a ConfigMap or a Secret, by key.
+type setting struct {
+	exists bool
+	data   map[string]any
+	// maskData masks all keys on its first call.
+	maskData func() map[string]any
+}
+
+// newSetting accepts a nil body.
+func (s *search) newSetting(body map[string]any) *setting {
+	maskData := func() map[string]any { return fields.MapAt(s.Masker.Object(body), "data") }
+	return &setting{exists: body != nil, data: readData(body), maskData: sync.OnceValue(maskData)}
+}
+
 // listValueTerms returns the changed words of a key. They only order the items, and are never shown.
-func (s *search) listValueTerms(before, after map[string]any, key string) []string {
-	read := func(body map[string]any) string {
-		single := fields.Copy(body) // masking all keys for each one would be slow
-		single["data"] = map[string]any{key: object.Field(body, "data", key)}
-		return formatValue(object.Field(s.Masker.Object(single), "data", key))
-	}
-	return splitTerms(read(before), read(after))
+func listValueTerms(before, after *setting, key string) []string {
+	return splitTerms(formatValue(before.maskData()[key]), formatValue(after.maskData()[key]))
 }
 
 func readData(body map[string]any) map[string]any {
