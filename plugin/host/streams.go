@@ -4,6 +4,8 @@ import (
 	"io"
 	"os"
 	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Streams reads the files that can only be read once: standard input, and the pipes that a shell creates for <(…).
@@ -18,7 +20,7 @@ type streamResult struct {
 	err  error
 }
 
-// Read returns the same result each time it is called for a path. It stops after maxBytes. The path "-" reads in.
+// Read returns the same result each time it is called for a path. It refuses more than maxBytes. The path "-" reads in.
 func (s *Streams) Read(path string, in io.Reader, maxBytes int64) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -42,5 +44,12 @@ func readStream(path string, in io.Reader, maxBytes int64) ([]byte, error) {
 		defer file.Close()
 		in = file
 	}
-	return io.ReadAll(io.LimitReader(in, maxBytes))
+	data, err := io.ReadAll(io.LimitReader(in, maxBytes+1))
+	if err != nil {
+		return nil, err
+	}
+	if err := yamlio.CheckSize(int64(len(data)), maxBytes); err != nil {
+		return nil, err
+	}
+	return data, nil
 }

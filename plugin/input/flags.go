@@ -3,12 +3,12 @@ package input
 import (
 	"bytes"
 	"errors"
-	"math"
 	"path/filepath"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // WithoutFiles returns an empty tazuna.yaml, for a command that only uses records.
@@ -65,7 +65,7 @@ func (loader *Loader) loadPlainFiles(s Source) (*Loaded, error) {
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
 		if IsStream(path) {
-			data, err := loader.readStream(path, math.MaxInt64)
+			data, err := loader.readStream(path, yamlio.MaxInputBytes)
 			if err != nil {
 				return nil, err
 			}

@@ -36,20 +36,16 @@ func (loader *Loader) loadOverrides(l *Loaded) (err error) {
 // readValuesFile reads a file of --values or --set-file. It refuses a large one before that fills the memory.
 func (loader *Loader) readValuesFile(s Source, path string) ([]byte, error) {
 	const maxBytes = yamlio.MaxDocumentBytes
-	tooLargeErr := fmt.Errorf("%s is too large: the limit is %d MiB", streamName(path), maxBytes>>20)
 	if IsStream(path) {
-		data, err := loader.readStream(path, maxBytes+1)
-		if len(data) > maxBytes {
-			return nil, tooLargeErr
-		}
-		return data, err
+		return loader.readStream(path, maxBytes)
 	}
 	if strings.Contains(path, "://") {
 		return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
 	}
-	info, err := os.Stat(path)
-	if err == nil && info.Size() > maxBytes {
-		return nil, tooLargeErr
+	if info, statErr := os.Stat(path); statErr == nil { // otherwise reading it fails, or finds it in a commit
+		if err := yamlio.CheckSize(info.Size(), maxBytes); err != nil {
+			return nil, fmt.Errorf("read %s: %w", path, err)
+		}
 	}
 	return s.readOldOrNew(path)
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"slices"
 	"strings"
@@ -233,6 +232,9 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 	if info.IsDir() {
 		return false, nil
 	}
+	if err := yamlio.CheckSize(info.Size(), yamlio.MaxInputBytes); err != nil {
+		return false, fmt.Errorf("read -f %s: %w", path, err)
+	}
 	data, err := s.revision.ReadFile(path)
 	if err != nil {
 		return false, fmt.Errorf("read -f %s: %w", path, err)
@@ -313,7 +315,7 @@ func IsStream(path string) bool {
 	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
 }
 
-// readStream stops after maxBytes.
+// readStream refuses more than maxBytes.
 func (loader *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
 	data, err := loader.Streams.Read(path, loader.In, maxBytes)
 	if err != nil {
@@ -330,7 +332,7 @@ type standardInput struct {
 
 func (in *standardInput) Read(p []byte) (int, error) {
 	if in.rest == nil {
-		data, err := in.loader.readStream("-", math.MaxInt64)
+		data, err := in.loader.readStream("-", yamlio.MaxInputBytes)
 		if err != nil {
 			return 0, err
 		}

@@ -13,7 +13,7 @@ import (
 	"helm.sh/helm/v4/pkg/ignore"
 )
 
-// maxSize limits the unpacked files of a chart, in bytes. Helm has the same limit.
+// maxSize limits the files of a chart's directory, and a packed archive, in bytes.
 const maxSize = 100 << 20
 
 // Load reads a chart from a directory and honours .helmignore. fsys decides whether a

@@ -3,7 +3,6 @@ package packages
 import (
 	"context"
 	"fmt"
-	"math"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -81,7 +80,7 @@ func readInput(env *cli.Env, flag, path string) ([]byte, error) {
 // readFile reads a file, or standard input for "-".
 func readFile(env *cli.Env, path string) ([]byte, error) {
 	if input.IsStream(path) {
-		return env.Host().Streams.Read(path, env.In, math.MaxInt64)
+		return env.Host().Streams.Read(path, env.In, yamlio.MaxInputBytes)
 	}
 	return os.ReadFile(path)
 }
