@@ -69,13 +69,15 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if b.Cluster != nil {
 		request.Lookup = answers.Record(b.newLookup(r))
 	}
-	renderer := modes{Builder: b, release: r, chart: c, request: request}
+	renderer := modes{Builder: b, release: r, chart: c}.withRequest(request)
 	all, err := renderer.render(ctx)
 	if err != nil {
 		return content{}, mask.ScrubError(err, answers.Objects()...)
 	}
 	of := &all.releases[0]
-	of.DecisiveNull, err = b.HelmUpgrade.findDecisiveNull(ctx, c, request)
+	request.Release.Revision = of.Revision
+	request.Release.Upgrade = of.Revision > 1
+	of.DecisiveNull, err = b.HelmUpgrade.findDecisiveNull(ctx, renderer.renderings, request.Release)
 	if err != nil {
 		return content{}, err
 	}
@@ -93,27 +95,24 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	of.OverriddenKeys = overriddenKeys
-	renderer.describeValues(ctx, of, rendered)
+	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
+	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues})
 	return all, nil
 }
 
-// describeValues adds to a rendered release which keys the flags set, and which keys no template uses.
-func (m modes) describeValues(ctx context.Context, of *Release, rendered []object.Object) {
-	var unused []chart.UnusedKey
-	if m.FindUnusedValues || len(m.Overrides.Values.Keys) > 0 {
-		m.request.Release.Revision = of.Revision
-		m.request.Release.Upgrade = of.Revision > 1
-		unused = m.chart.FindUnusedKeys(ctx, m.request, rendered, m.release.sharedValues)
-	}
-	usedKeys, otherUnused := m.matchValues(unused)
-	for _, key := range usedKeys {
+// describeValues adds to a rendered release which keys the flags set, and which other keys no template uses. The
+// keys of the flags have a search of their own, so that all commands judge them alike.
+func (m modes) describeValues(ctx context.Context, of *Release, search chart.KeySearch) {
+	search.IsWanted = m.isSetByFlag
+	for _, key := range m.matchValues(m.renderings.FindUnusedKeys(ctx, search)) {
 		of.OverriddenKeys[key.String()] = []string{key.Key}
 	}
-	of.FindFinalValues = func() (map[string]any, error) { return m.chart.FindFinalValues(m.request) }
-	for _, key := range otherUnused {
-		if m.FindUnusedValues {
-			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", m.release.name, key))
-		}
+	if !m.FindUnusedValues {
+		return
+	}
+	search.IsWanted = func(path []string) bool { return !m.isSetByFlag(path) }
+	for _, key := range m.renderings.FindUnusedKeys(ctx, search) {
+		of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", m.release.name, key))
 	}
 }
 

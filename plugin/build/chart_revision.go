@@ -15,6 +15,7 @@ func (m modes) newRevisionSearch(revision int) func(context.Context) ([]object.R
 	if !m.asksForRevision() {
 		return nil
 	}
+	m = m.withRequest(m.request) // the build changes the objects of its renderings
 	m.request.Release.Upgrade = revision > 1
 	return func(ctx context.Context) (users []object.Ref, err error) {
 		current, err := m.renderPodTemplates(ctx, revision)

@@ -14,8 +14,7 @@ import (
 
 // renderSample renders the request and applies the patches.
 func (m modes) renderSample(ctx context.Context, sample chart.Sample) (*chart.Result, error) {
-	m.request.Sample = sample
-	result, err := m.chart.Render(ctx, m.request)
+	result, err := m.renderings.Render(ctx, m.request.Release, sample)
 	if err == nil && m.release.patches != nil {
 		err = m.release.patches.apply(ctx, result)
 	}
@@ -28,7 +27,7 @@ func (m modes) compareSamples(ctx context.Context, result *chart.Result, inputs 
 	if len(result.Generators) == 0 || (len(result.Hooks) == 0 && !m.FindGenerated) {
 		return result.Hooks
 	}
-	if m.History == nil {
+	if m.History == nil || m.skipsSamples {
 		return nil
 	}
 	first, err := m.renderComparable(ctx, chart.FirstSample, result)

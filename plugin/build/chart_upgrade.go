@@ -37,14 +37,12 @@ func (u *HelmUpgrade) adapt(c *chart.Chart, r chart.Request) (chart.Request, err
 }
 
 // findDecisiveNull returns Release.DecisiveNull. u may be nil.
-func (u *HelmUpgrade) findDecisiveNull(ctx context.Context, c *chart.Chart, r chart.Request) (string, error) {
+func (u *HelmUpgrade) findDecisiveNull(ctx context.Context, renderings *chart.Renderings, release chart.Release) (string, error) {
 	if u == nil || !u.IsOfHelm3 {
 		return "", nil
 	}
-	r.Release.Revision = u.Revision
-	r.Release.Upgrade = true
 	if u.ReusesValues { // the request has these defaults without their nulls
-		return c.FindDecisiveNull(ctx, r, u.Earlier.Defaults)
+		return renderings.FindDecisiveNull(ctx, release, u.Earlier.Defaults)
 	}
-	return c.FindDecisiveNull(ctx, r, nil)
+	return renderings.FindDecisiveNull(ctx, release, nil)
 }

@@ -38,9 +38,24 @@ type InstallOnly struct {
 // modes renders one release as an installation and as an upgrade.
 type modes struct {
 	Builder
-	release release
-	chart   *chart.Chart
-	request chart.Request
+	release    release
+	chart      *chart.Chart
+	request    chart.Request
+	renderings *chart.Renderings
+	// skipsSamples is set for a rendering that is only compared with another one.
+	skipsSamples bool
+}
+
+// withRequest forgets the earlier renderings.
+func (m modes) withRequest(r chart.Request) modes {
+	m.request = r
+	m.renderings = m.chart.NewRenderings(r)
+	return m
+}
+
+func (m modes) withoutSamples() modes {
+	m.skipsSamples = true
+	return m
 }
 
 // render renders the release as Helm would: as an upgrade if the History gives it a further
@@ -125,30 +140,25 @@ func (m modes) mentionsAny(words ...string) bool {
 
 // renderExisting renders a release that exists, and determines its install-only objects.
 func (m modes) renderExisting(ctx context.Context, revision int, inputs string) (content, error) {
-	install, installErr := m.renderAs(ctx, revision, false, inputs)
-	upgrade, upgradeErr := m.renderAs(ctx, revision, true, inputs)
-	if revision == 1 && installErr == nil {
-		install.releases[0].Exists = true
-		if upgradeErr == nil { // a chart can refuse to be upgraded with these values
-			install.leaveInstallOnly(upgrade)
-			install.releases[0].UpgradeImages = ListImageNames([]Result{{Objects: upgrade.Objects, Releases: upgrade.releases}})
-		}
+	isUpgrade := revision > 1
+	all, err := m.renderAs(ctx, revision, isUpgrade, inputs)
+	if err != nil {
+		return content{}, err
 	}
-	if revision == 1 {
-		return install, installErr
-	}
-	if upgradeErr != nil {
-		return upgrade, upgradeErr
-	}
-	of := &upgrade.releases[0]
+	of := &all.releases[0]
 	of.Exists = true
-	if installErr != nil {
+	other, otherErr := m.withoutSamples().renderAs(ctx, revision, !isUpgrade, inputs)
+	switch {
+	case isUpgrade && otherErr != nil:
 		of.Unanswered = append(of.Unanswered, fmt.Sprintf("can't determine the objects that the chart only renders at installation: %v",
-			installErr))
-		return upgrade, nil
+			otherErr))
+	case isUpgrade:
+		of.InstallOnly = objectsOfInstall(other.Objects, all.Objects)
+	case otherErr == nil: // a chart can refuse to be upgraded with these values
+		all.leaveInstallOnly(other)
+		of.UpgradeImages = ListImageNames([]Result{{Objects: other.Objects, Releases: other.releases}})
 	}
-	of.InstallOnly = objectsOfInstall(install.Objects, upgrade.Objects)
-	return upgrade, nil
+	return all, nil
 }
 
 // renderAs renders the release in one mode.
@@ -255,15 +265,14 @@ func (m modes) findOmittedSecrets(
 	if len(found) == 0 || m.HelmUpgrade != nil { // Helm deletes them
 		return nil
 	}
-	lookup := m.request.Lookup
-	m.request.Lookup = func(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
+	request := m.request
+	request.Lookup = func(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
 		if slices.Contains(found, object.Ref{Kind: kind, Namespace: namespace, Name: name}) {
 			return map[string]any{}, nil
 		}
-		return lookup(ctx, apiVersion, kind, namespace, name)
+		return m.request.Lookup(ctx, apiVersion, kind, namespace, name)
 	}
-	m.FindGenerated = false
-	without, err := m.render(ctx)
+	without, err := m.withRequest(request).withoutSamples().render(ctx)
 	for _, ref := range found {
 		if err == nil && has(without.Objects, ref) { // a chart that fails without the Secret doesn't create it
 			omitted = append(omitted, InstallOnly{Ref: ref})

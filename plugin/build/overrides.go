@@ -39,30 +39,33 @@ func (b Builder) overrideValues(
 	return merged, fileKeys, err
 }
 
+// isSetByFlag reports whether --set or one of its variants sets a key, or a key below it.
+func (b Builder) isSetByFlag(path []string) bool {
+	return slices.ContainsFunc(b.Overrides.Values.Keys, func(k override.Key) bool { return isBelow(k, path) })
+}
+
+func isBelow(k override.Key, path []string) bool {
+	return len(k.Path) >= len(path) && slices.Equal(k.Path[:len(path)], path)
+}
+
 // matchValues records the overrides that a chart uses. Any chart uses a values file. It returns the
-// used keys of --set and its variants, and the unused keys that don't come from these flags.
-func (b Builder) matchValues(unused []chart.UnusedKey) (used []override.Key, others []chart.UnusedKey) {
+// used keys of --set and its variants.
+func (b Builder) matchValues(unused []chart.UnusedKey) []override.Key {
 	b.collected.mu.Lock()
 	defer b.collected.mu.Unlock()
 	given := b.Overrides.Values
-	given.Keys = slices.Clone(given.Keys)
-	for _, u := range unused {
-		isBelow := func(k override.Key) bool {
-			return len(k.Path) >= len(u.Path) && slices.Equal(k.Path[:len(u.Path)], u.Path)
+	given.Keys = nil
+	for _, k := range b.Overrides.Values.Keys {
+		i := slices.IndexFunc(unused, func(u chart.UnusedKey) bool { return isBelow(k, u.Path) })
+		if i >= 0 {
+			b.collected.unused[k.Item] = unused[i].String()
+		} else {
+			given.Keys = append(given.Keys, k)
 		}
-		if !slices.ContainsFunc(given.Keys, isBelow) {
-			others = append(others, u)
-		}
-		for _, k := range given.Keys {
-			if isBelow(k) {
-				b.collected.unused[k.Item] = u.String()
-			}
-		}
-		given.Keys = slices.DeleteFunc(given.Keys, isBelow)
 	}
 	b.collected.matched = append(b.collected.matched, given.Items()...)
 	b.collected.hasCharts = true
-	return given.Keys, others
+	return given.Keys
 }
 
 // overrideImages replaces the images of the objects and hooks.

@@ -7,8 +7,8 @@
 // Helm's own loader and template engine do the work, so a chart renders as it does with
 // Helm. This package adds what the engine leaves to its caller: dependencies and their
 // conditions, values and their schema, capabilities, additional top-level names next to
-// .Values, lookup, hooks, and objects instead of text. [Chart.FindUnusedKeys] finds
-// keys of the values that have no effect.
+// .Values, lookup, hooks, and objects instead of text. [Renderings] spares repeated renderings
+// of one request, and finds keys of the values that have no effect.
 //
 // # Flow
 //
@@ -20,7 +20,7 @@
 //
 // # Side effects
 //
-// The package writes nothing and never uses the network. [Load] only reads the file
+// The package writes no file and never uses the network. [Load] only reads the file
 // system that it receives. Only Request.Lookup accesses a cluster. Schemas that refer
 // to another location aren't fetched, and DNS lookups in templates return nothing.
 //

@@ -13,11 +13,10 @@ import (
 
 // FindDecisiveNull returns the key of a null in the chart's values for which Helm 3 may render something else, or "".
 // moreDefaults are searched too, and may be nil. It only renders the chart if there is a null.
-func (c *Chart) FindDecisiveNull(ctx context.Context, r Request, moreDefaults map[string]any) (string, error) {
-	r.Sample = FirstSample
+func (s *Renderings) FindDecisiveNull(ctx context.Context, release Release, moreDefaults map[string]any) (string, error) {
+	r := s.request
 	r.SkipSchema = true
-	r.SkipCRDs = true
-	prepared, err := c.prepare(r)
+	prepared, err := s.chart.prepare(r)
 	if err != nil {
 		return "", err
 	}
@@ -29,13 +28,13 @@ func (c *Chart) FindDecisiveNull(ctx context.Context, r Request, moreDefaults ma
 	if len(paths) == 0 {
 		return "", nil
 	}
-	original, err := c.Render(ctx, r)
+	original, err := s.Render(ctx, release, FirstSample)
 	if err != nil { // the chart only accepts real random values, so any null may count
 		return formatKey(paths[0]), ctx.Err()
 	}
 	// If the user repeats a null, Helm 3 drops it, and Helm 4 keeps it.
 	paths = slices.DeleteFunc(paths, func(path []string) bool { return hasKey(r.Values, path) && !hasKey(original.Values, path) })
-	p := &prober{chart: c, request: r, original: original}
+	p := s.newProber(release, original)
 	if len(paths) == 0 || p.keepsOutput(ctx, paths, toggleNull) {
 		return "", nil
 	}

@@ -50,7 +50,7 @@ func TestFindDecisiveNull(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := request()
 			r.Values = readTestValues(t, c.given)
-			key, err := chartOf(t, umbrella+c.defaults).FindDecisiveNull(t.Context(), r, nil)
+			key, err := chartOf(t, umbrella+c.defaults).NewRenderings(r).FindDecisiveNull(t.Context(), r.Release, nil)
 			require.NoError(t, err)
 			assert.Equal(t, c.want, key)
 		})

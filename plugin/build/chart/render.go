@@ -9,6 +9,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/engine"
+	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -17,6 +18,8 @@ import (
 // can't be interrupted. It returns a *[TemplateError] for a failed template, an
 // *[OutputError] for invalid output, and a *[yamlio.Error] for invalid values.
 func (c *Chart) Render(ctx context.Context, r Request) (*Result, error) {
+	klog.FromContext(ctx).V(2).Info("rendering a chart", "chart", c.metadata.Name, "revision", r.Release.Revision,
+		"upgrade", r.Release.Upgrade, "sample", r.Sample)
 	result, err := c.render(ctx, r)
 	if err != nil {
 		return nil, fmt.Errorf("chart %s: %w", c.metadata.Name, err)

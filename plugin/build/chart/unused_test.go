@@ -37,6 +37,8 @@ data:
   {{- end }}
   {{- with .Values.options }}
   flags: "{{ if .verbose }}-v{{ end }} {{ if .label }}-l{{ end }}"
+  endpoints: {{ range .endpoints }}{{ if eq .type "web" }}{{ .address }}{{ end }}{{ end }}-{{ .zone }}-{{ .region | default "" | upper }}
+  {{- if .mode }}{{ if ne .mode "fast" }}{{ fail "unknown mode" }}{{ end }}{{ end }}
   {{- if .secret }}{{ $_ := lookup "v1" "Secret" "shop" .secret }}{{ end }}
   {{- end }}
 -- templates/NOTES.txt --
@@ -54,15 +56,21 @@ func findUnusedKeys(t *testing.T, values string, shared map[string]any) (keys []
 	var err error
 	r.Values, err = ReadValues([]byte(values), "values.yaml")
 	require.NoError(t, err)
-	given, rendered := fmt.Sprint(r.Values), render(t, c, r).Objects
+	given := fmt.Sprint(r.Values)
 	r.Lookup = func(_ context.Context, _, kind, _, name string) (map[string]any, error) {
 		if kind == "ConfigMap" {
 			renderings++
 		}
-		assert.NotContains(t, name, "other", "a changed value causes no request")
+		assert.Equal(t, "a", name, "a changed value causes no request")
 		return map[string]any{}, nil
 	}
-	for _, k := range c.FindUnusedKeys(t.Context(), r, rendered, shared) {
+	all := c.NewRenderings(r)
+	result, err := all.Render(t.Context(), r.Release, NoSample)
+	require.NoError(t, err)
+	renderings = 0
+	isWanted := func([]string) bool { return true }
+	search := KeySearch{Release: r.Release, Rendered: result.Objects, Shared: shared, IsWanted: isWanted}
+	for _, k := range all.FindUnusedKeys(t.Context(), search) {
 		keys = append(keys, formatKey(k.Path)+">"+formatKey(k.Nearest))
 	}
 	assert.Equal(t, given, fmt.Sprint(r.Values), "the values stay unchanged")
@@ -81,6 +89,8 @@ func TestUndeclaredKeyWithoutEffectIsFound(t *testing.T) {
 		"db: {size: 2}":                        "db>",
 		"global: {registr: b}":                 "global.registr>global.registry",
 		"options: {verbose: false, extra: {}}": "options.extra>",
+		"options: {zone: eu, zones: eu}":       "options.zones>",
+		"options: {mode: fast, extra: a}":      "options.extra>",
 	} {
 		keys, _ := findUnusedKeys(t, values, nil)
 		assert.Equal(t, []string{want}, keys, values)
@@ -93,6 +103,8 @@ func TestUndeclaredKeyWithAnEffectIsAccepted(t *testing.T) {
 		"options: {label: a}",       // only the removal does
 		"options: {greeting: hello}",
 		"options: {secret: a}",
+		"options: {region: eu}", // the template changes the text
+		"options: {mode: fast, zone: eu}",
 		"ingress: {className: a}", // it may have an effect once ingress is enabled
 	} {
 		keys, _ := findUnusedKeys(t, values, nil)
@@ -107,6 +119,12 @@ store: {size: 2}, global: {team: a}, x-common: {a: 1}, removed: null, own: 1, op
 	assert.Zero(t, renderings)
 }
 
+func TestOneRenderingClearsAllPrintedKeys(t *testing.T) {
+	keys, renderings := findUnusedKeys(t, "options: {greeting: hello, zone: eu, endpoints: [{type: web, address: shop.example}]}", nil)
+	assert.Empty(t, keys)
+	assert.Equal(t, 1, renderings)
+}
+
 func TestSearchForUnusedKeysIsBounded(t *testing.T) {
 	var many strings.Builder
 	for i := range 100 {
@@ -116,7 +134,7 @@ func TestSearchForUnusedKeysIsBounded(t *testing.T) {
 	assert.Len(t, keys, 100)
 	assert.Equal(t, 3, renderings)
 
-	keys, renderings = findUnusedKeys(t, "options: {"+many.String()+"greeting: a, verbose: true}", nil)
+	keys, renderings = findUnusedKeys(t, "options: {"+many.String()+"label: a, verbose: true}", nil)
 	assert.NotContains(t, keys, "options.verbose>")
-	assert.Equal(t, 1+maxProbes, renderings)
+	assert.Equal(t, 2+maxProbes, renderings)
 }
