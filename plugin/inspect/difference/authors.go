@@ -20,39 +20,13 @@ type author struct {
 	name     string
 	time     time.Time
 	isByHand bool
-	owned    fieldTree
-}
-
-// fieldTree has positions in an object, by their steps. A tree without children is an owned field.
-type fieldTree map[string]fieldTree
-
-func (t fieldTree) add(path object.Path) {
-	for _, step := range path {
-		if t[step] == nil {
-			t[step] = fieldTree{}
-		}
-		t = t[step]
-	}
-}
-
-// isRelated reports whether the tree has a field, a part of it, or an atomic field around it.
-func (t fieldTree) isRelated(path object.Path) bool {
-	for i, step := range path {
-		t = t[step]
-		if t == nil {
-			return false
-		}
-		if len(t) == 0 && i < len(path)-1 {
-			// The owner of an empty mapping has the same entry as the owner of an atomic one.
-			return step != "resources" && step != "securityContext"
-		}
-	}
-	return true
+	owned    *fields.Tree[object.Path]
 }
 
 // authors knows who has written the fields of a live object.
 type authors struct {
-	body map[string]any
+	body   map[string]any
+	finder *fields.Finder
 	// all start with the newest.
 	all []author
 }
@@ -60,18 +34,17 @@ type authors struct {
 func (s *search) readAuthors(body map[string]any) authors {
 	owners, err := compare.Owners(body)
 	s.hasFailed("the field managers of "+object.RefOf(body).Brief(), err)
-	found := authors{body: body}
-	var finder fields.Finder
+	found := authors{body: body, finder: &s.finder}
 	for _, o := range owners {
 		a := author{
 			name:     o.Author.Manager,
 			time:     ptr.Deref(o.Author.Time, time.Time{}),
 			isByHand: s.Rules.IsByHand(o.Author.Manager, o.Author.Operation),
-			owned:    fieldTree{},
+			owned:    &fields.Tree[object.Path]{},
 		}
 		o.Fields.Leaves().Iterate(func(path fieldpath.Path) {
-			if located := finder.Locate(body, path); len(located) == len(path) {
-				a.owned.add(located)
+			if located := s.finder.Locate(body, path); len(located) == len(path) {
+				a.owned.Add(fields.Path(located), located)
 			}
 		})
 		found.all = append(found.all, a)
@@ -82,11 +55,19 @@ func (s *search) readAuthors(body map[string]any) authors {
 
 // find returns the owners of a field, the newest first.
 func (a authors) find(path fieldpath.Path) []author {
-	wanted := new(fields.Finder).Locate(a.body, path)
+	wanted := a.finder.Locate(a.body, path)
 	if len(wanted) < len(path) {
 		return nil
 	}
-	return slice.Filter(a.all, func(one author) bool { return one.owned.isRelated(wanted) })
+	return slice.Filter(a.all, func(one author) bool { return one.owns(wanted) })
+}
+
+// owns reports whether the author has a field, a part of it, or an atomic field around it.
+func (a author) owns(path object.Path) bool {
+	return a.owned.AnyRelated(fields.Path(path), func(owned object.Path) bool {
+		// The owner of an empty mapping has the same entry as the owner of an atomic one.
+		return len(owned) >= len(path) || !slices.Contains([]string{"resources", "securityContext"}, owned[len(owned)-1])
+	})
 }
 
 // findDeployers also recognises a program that embeds Helm. Its manager has another name, and has created the container.

@@ -49,9 +49,10 @@ func compareValues(path fieldpath.Path, before, after any) (all []change) {
 	if hasField(path[len(path)-1:], "env", "initContainers") && fields.SortedOtherwise(listNames(before), listNames(after)) {
 		all = append(all, change{path: path, before: before, after: after, isOfOrder: true})
 	}
+	var finder fields.Finder
 	for _, step := range steps {
-		inBefore := fields.Step(fields.Some(before), step).V
-		inAfter := fields.Step(fields.Some(after), step).V
+		inBefore := finder.Step(fields.Some(before), step).V
+		inAfter := finder.Step(fields.Some(after), step).V
 		all = append(all, compareValues(append(slices.Clip(path), step), inBefore, inAfter)...)
 	}
 	return all
@@ -76,9 +77,11 @@ func listSteps(path fieldpath.Path, before, after any) (steps []fieldpath.PathEl
 		if !isUniqueKey(beforeList, key) || !isUniqueKey(afterList, key) {
 			continue
 		}
+		seen := sets.New[string]()
 		for _, element := range slices.Concat(afterList, beforeList) {
 			step := fieldpath.PathElement{Key: fieldpath.KeyByFields(key, object.Child(element, key))}
-			if !slices.ContainsFunc(steps, step.Equals) {
+			if !seen.Has(step.String()) {
+				seen.Insert(step.String())
 				steps = append(steps, step)
 			}
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -88,6 +89,8 @@ type search struct {
 	// restored has the keys of settings that have an earlier value again.
 	restored  []item
 	unchecked []string
+	// finder indexes the long lists of the compared bodies, such as the variables of a container.
+	finder fields.Finder
 }
 
 // Find compares a recorded object that has a cause. For a custom resource, it compares the workload of the cause.

@@ -90,6 +90,17 @@ func (p Past) attribute(it item, read func(revision) any) item {
 	return it
 }
 
+// oncePerRevision remembers the results of read. Each call of revision.body decodes the object again.
+func oncePerRevision[T any](read func(revision) T) func(revision) T {
+	results := map[int]T{}
+	return func(r revision) T {
+		if _, isKnown := results[r.Number]; !isKnown {
+			results[r.Number] = read(r)
+		}
+		return results[r.Number]
+	}
+}
+
 // body is nil if the revision lacks the object, or has only its hash.
 func (r revision) body(ref object.Ref) map[string]any { return r.entries[ref].LastApplied() }
 

@@ -65,13 +65,7 @@ func newKeyItem(ref object.Ref, key, action string) item {
 
 // listReleasedKeys also compares an object that has a generated name with its predecessor.
 func (s *search) listReleasedKeys(b baseline, ref object.Ref) (items []item) {
-	known := map[int]*setting{}
-	read := func(r revision) *setting {
-		if known[r.Number] == nil {
-			known[r.Number] = s.newSetting(r.body(s.findPredecessor(r, ref)))
-		}
-		return known[r.Number]
-	}
+	read := oncePerRevision(func(r revision) *setting { return s.newSetting(r.body(s.findPredecessor(r, ref))) })
 	isRenamed := s.findPredecessor(b.ready, ref) != ref && read(b.ready).exists && read(s.Past.current()).exists
 	if !isRenamed && !s.hasComparableChange(b, ref) {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -33,13 +34,18 @@ func newLargeSettings(keys int, value, managedFields string) string {
 		managedFields, joinKeys(keys, "key%d: "+value+", "))
 }
 
-// newSearchInChangedKeys returns a search for a crash. A release has changed all keys, and then a person has.
+func newLargeDeployment(variables int, value string) string {
+	return newDeployment("app, env: ["+joinKeys(variables, "{name: KEY%d, value: "+value+"}, ")+"]", "reason: ReplicaSetUpdated")
+}
+
+// newSearchInChangedKeys returns a search for a crash. A release has changed all keys and variables. Then a person
+// has changed all keys.
 func newSearchInChangedKeys(t *testing.T, keys int) func() *facts.Differences {
 	t.Helper()
 	h := history.NewInMemory(state.Address{Manifest: "m"}, nil)
 	for i, r := range []struct{ value, at string }{{"old", "08:00:00"}, {"new", "10:00:00"}} {
 		var entries []state.Entry
-		for _, o := range fixture.Objects(t, newDeployment(r.value, "")+newLargeSettings(keys, r.value, "")) {
+		for _, o := range fixture.Objects(t, newLargeDeployment(keys, r.value)+newLargeSettings(keys, r.value, "")) {
 			packed, err := object.EncodeJSON(o.Body)
 			require.NoError(t, err)
 			entries = append(entries, state.Entry{Key: state.KeyOf("m", o), ContentHash: r.value}.WithPackedBody(packed))
@@ -48,7 +54,7 @@ func newSearchInChangedKeys(t *testing.T, keys int) func() *facts.Differences {
 	}
 	edit := fmt.Sprintf("{manager: kubectl-edit, operation: Update, time: %q, fieldsV1: {'f:data': {%s}}}",
 		clock("11:00:00"), joinKeys(keys, "'f:key%d': {}, "))
-	objects := newDeployment("new", "reason: ReplicaSetUpdated") + newPod("10:00:01", "10:00:01", newCrash(0, "10:00:03"))
+	objects := newLargeDeployment(keys, "new") + newPod("10:00:01", "10:00:01", newCrash(0, "10:00:03"))
 	client := &stub.Reader{Objects: fixture.Objects(t, objects+newLargeSettings(keys, "edited", edit))}
 	live := client.Objects[0].Unstructured()
 	reader := pods.NewReader(client)
@@ -63,17 +69,20 @@ func TestWorkGrowsInProportionToTheChangedKeys(t *testing.T) {
 		listed := 0
 		for _, d := range find().Items {
 			listed += len(d.Keys)
+			if d.Type == facts.InTemplate {
+				listed++
+			}
 		}
-		require.Equal(t, 2*keys, listed)
+		require.Equal(t, 3*keys, listed)
 		return testing.AllocsPerRun(1, func() { find() })
 	}
 	assert.Less(t, countAllocations(500), 12*countAllocations(50))
 }
 
 func TestOwnerOfAField(t *testing.T) {
-	owned := fieldTree{}
+	owned := &fields.Tree[object.Path]{}
 	for _, path := range []object.Path{{"data", "a"}, {"spec", "selector"}, {"spec", "resources"}} {
-		owned.add(path)
+		owned.Add(fields.Path(path), path)
 	}
 	for path, want := range map[string]bool{
 		"data.a":                true,
@@ -84,6 +93,6 @@ func TestOwnerOfAField(t *testing.T) {
 		"spec.resources.limits": false,
 		"status":                false,
 	} {
-		assert.Equal(t, want, owned.isRelated(strings.Split(path, ".")), path)
+		assert.Equal(t, want, author{owned: owned}.owns(strings.Split(path, ".")), path)
 	}
 }

@@ -23,11 +23,15 @@ func (s *search) compareReleases(b baseline) (items []item) {
 	before := kinds.Template(s.ref, b.ready.body(s.ref))
 	after := kinds.Template(s.ref, s.Past.current().body(s.ref))
 	normal, _ := normalize(before)
-	live := compareTemplates(normal, kinds.Template(s.ref, s.workload.Object))
+	var live fields.Tree[change]
+	for _, c := range compareTemplates(normal, kinds.Template(s.ref, s.workload.Object)) {
+		live.Add(c.path, c)
+	}
+	readBody := oncePerRevision(func(r revision) map[string]any { return r.body(s.ref) })
 	masked := s.maskSides(before, after)
 	for _, c := range compareTemplates(before, after) {
-		if slices.ContainsFunc(live, func(other change) bool { return fields.AreRelated(c.path, other.path) }) {
-			read := func(r revision) any { return fields.Lookup(r.body(s.ref), s.inWorkload(c.path)).V }
+		if live.AnyRelated(c.path, func(change) bool { return true }) {
+			read := func(r revision) any { return s.finder.Lookup(readBody(r), s.inWorkload(c.path)).V }
 			items = append(items, s.Past.attribute(s.describe(c, masked, true), read))
 		}
 	}

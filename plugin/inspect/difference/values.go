@@ -53,8 +53,7 @@ func (s *search) maskSides(before, after map[string]any) sides {
 // describe takes the path and the values of a change from the masked sides. isFromFiles allows free text.
 func (s *search) describe(c change, masked sides, isFromFiles bool) item {
 	it := item{Difference: facts.Difference{Type: facts.InTemplate, Action: nameAction(c.before, c.after)}, isMetadata: isMetadata(c.path)}
-	var finder fields.Finder
-	visible := c.path[:max(len(finder.Locate(masked.before, c.path)), len(finder.Locate(masked.after, c.path)), 2)]
+	visible := c.path[:max(len(s.finder.Locate(masked.before, c.path)), len(s.finder.Locate(masked.after, c.path)), 2)]
 	it.Path = s.Masker.Scrub(formatPath(visible))
 	name := nameField(visible)
 	it.terms = []string{s.Masker.Scrub(name)}
@@ -62,8 +61,8 @@ func (s *search) describe(c change, masked sides, isFromFiles bool) item {
 		it.Action = facts.Reordered
 		return it
 	}
-	before := fields.Lookup(masked.before, c.path).V
-	after := fields.Lookup(masked.after, c.path).V
+	before := s.finder.Lookup(masked.before, c.path).V
+	after := s.finder.Lookup(masked.after, c.path).V
 	if removed, added := subtract(before, after), subtract(after, before); removed != nil || added != nil {
 		it.Action = nameAction(subtract(c.before, c.after), subtract(c.after, c.before))
 		before = removed
