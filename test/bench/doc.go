@@ -2,7 +2,7 @@
 // budgets of the design. Its table has the time, memory and requests of each program. It also shows
 // how much longer kubectl and helm take for the same work.
 //
-//	make bench                   # up to 1,000 objects, in nine minutes
+//	make bench                   # up to 1,000 objects, in ten minutes
 //	make bench-all               # all groups, and the slow commands of other programs
 //	make bench-all BENCH=10000   # takes hours
 //	make bench BENCHFLAGS='-groups growth'
@@ -27,6 +27,7 @@
 //	median      unchanged diff, five times in turns with kubectl
 //	installs    the same for the first installation (bench-all)
 //	large-chart a generated chart with three large CRDs, five times in turns with helm template
+//	values      a generated chart with costly templates, undeclared values and --set: CPU time beside helm upgrade
 //	growth      CPU time for the shapes of test/growth, at two sizes
 //	more-growth the same in all views, and with many live objects (bench-all)
 //	far         life with 20 ms added to each request; kubectl and helm run only in bench-all

@@ -125,6 +125,7 @@ func (w *world) listGroups(o options, t *table) map[string]func() error {
 		"manifests":   func() error { return w.manifests(t) },
 		"effects":     func() error { return w.effects(t) },
 		"large-chart": func() error { return w.largeChart(t, o.rounds) },
+		"values":      func() error { return w.values(t, o.rounds) },
 		"growth":      func() error { return w.growth(t) },
 		"more-growth": func() error { return w.moreGrowth(t) },
 		"many":        func() error { return w.many(t) },
