@@ -455,7 +455,7 @@ func TestClaimsThatWaitForAConsumerAreNotWaitedFor(t *testing.T) {
 				assert.Equal(t, ready, of(r, "b").Ready)
 				assert.Equal(t, 1, h.cluster.count("get StorageClass"))
 				if ready {
-					assert.Equal(t, []string{"the claim is bound when the first Pod uses it"}, of(r, "a").Notes)
+					assert.Equal(t, []string{"the PVC is bound when the first Pod uses it"}, of(r, "a").Notes)
 				}
 			})
 		})

@@ -33,7 +33,7 @@ pre-delete and post-delete hooks.
 
 An object isn't deleted if a Helm or kapp annotation keeps it, or if another record
 lists it. The command drops it from this record. Namespaces, CustomResourceDefinitions,
-PersistentVolumes and their claims need --prune-protected. Without it, a created Namespace
+PersistentVolumes and PVCs need --prune-protected. Without it, a created Namespace
 and the CRDs of a chart's crds/ stay, and the command still succeeds.
 
 To destroy the objects of a tazuna.yaml, set ` + run.DestroyVariable + `=true.

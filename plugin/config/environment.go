@@ -201,7 +201,7 @@ func (f *File) CheckCluster(context, uid string) error {
 	case e.Cluster == "" || e.Cluster == uid:
 		return nil
 	case uid == "":
-		return fmt.Errorf("%s: can't check that context %q is the cluster of environment %s: you need the right to get namespace kube-system",
+		return fmt.Errorf("%s: can't check that context %q is the cluster of environment %s: you need permission to get namespace kube-system",
 			f.Path, context, e.Name)
 	default:
 		return fmt.Errorf("%s: context %q is refused: environment %s needs the cluster %s, found %s; select another with --context",

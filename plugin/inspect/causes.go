@@ -134,7 +134,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 		advice = cause.Advice{
 			Step:   exists,
 			Failed: true,
-			Next:   "fix this error. For the required rights, see " + manual.RBAC,
+			Next:   "fix this error. For the required permissions, see " + manual.RBAC,
 		}
 	case c != nil:
 		o.Cause = c.Brief

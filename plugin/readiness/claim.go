@@ -48,7 +48,7 @@ func (b Binding) JudgeClaim(live *unstructured.Unstructured) (Verdict, bool) {
 	case b == NoClass, b == BindsAtOnce, FindDecidingClass(live.Object) == "":
 		return Verdict{}, false
 	case b == BindsAtFirstUse:
-		return Verdict{State: Ready, Note: "the claim is bound when the first Pod uses it"}, true
+		return Verdict{State: Ready, Note: "the PVC is bound when the first Pod uses it"}, true
 	}
 	verdict := claimRule(live)
 	verdict.Reason += "; it may only wait for its first Pod, but its class can't be read"

@@ -30,7 +30,7 @@ func (k *Lookup) Place(ctx context.Context, rec *state.Record) (*state.Record, e
 func (k *Lookup) CheckNames(ctx context.Context, at state.Address) error {
 	missing, err := k.FindMissingRights(ctx, at.ListRights())
 	if err != nil {
-		return fmt.Errorf("check the rights for the record of %s: %w", at, err)
+		return fmt.Errorf("check the permissions for the record of %s: %w", at, err)
 	}
 	if len(missing) > 0 {
 		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s",

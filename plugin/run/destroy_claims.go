@@ -59,7 +59,7 @@ func (owners claimOwners) findOwnedClaims(
 		}
 		claims, err := listClaims(ctx, client, set)
 		if err != nil {
-			return nil, fmt.Errorf("find the claims of %s: %w", e.Key.Ref(), err)
+			return nil, fmt.Errorf("find the PVCs of %s: %w", e.Key.Ref(), err)
 		}
 		for _, claim := range claims {
 			key := state.Key{

@@ -26,7 +26,7 @@ func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) fu
 func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]cluster.Right, error), isDryRun bool) error {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
-		c.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the rights for this run can't be checked: %s", err))
+		c.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
 		return nil
 	}
 	if err != nil {
@@ -35,7 +35,7 @@ func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]clust
 	if len(missing) == 0 {
 		return nil
 	}
-	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):"
+	text := "forbidden: this run needs permissions that you don't have (see " + manual.RBAC + "):"
 	for _, right := range missing {
 		text += "\n  cannot " + right.String()
 	}

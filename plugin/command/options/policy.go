@@ -11,7 +11,7 @@ import (
 // AddDeletionFlags adds the flags that override the guards of deletions.
 func AddDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
 	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
-		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
+		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and PVCs",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
 	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
 		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
@@ -24,7 +24,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers",
 		flags.Changes, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&p.Recreate, "recreate", false,
-		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions",
+		"Replace objects whose update the server refuses; never PersistentVolumes, PVCs, StatefulSets, Namespaces and CustomResourceDefinitions",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
 		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
@@ -35,7 +35,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
-		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",
+		"Remove kapp's labels from selectors, Pod templates and PVC templates instead of keeping them",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }

@@ -36,16 +36,16 @@ func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstruct
 // explainClaim returns no root for a claim that has a volume, or that only waits for its first Pod.
 func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructured) Root {
 	if claim.GetDeletionTimestamp() != nil {
-		return Root{"claim " + claim.GetName() + ": " + readiness.Deletion(claim.Object), CureDeletedClaim(claim)}
+		return Root{"PVC " + claim.GetName() + ": " + readiness.Deletion(claim.Object), CureDeletedClaim(claim)}
 	}
 	if fields.TextAt(claim.Object, "status", "phase") != "Pending" {
 		return Root{}
 	}
-	prefix := "claim " + claim.GetName() + " gets no volume: "
+	prefix := "PVC " + claim.GetName() + " gets no volume: "
 	root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true })
 	if root.Text != "" {
 		class := fields.TextAt(claim.Object, "spec", "storageClassName")
-		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the claim with another class", "kubectl get storageclasses"}}
+		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the PVC with another class", "kubectl get storageclasses"}}
 	}
 	events, err := f.Pods.ListEvents(ctx, claim)
 	telling := slices.IndexFunc(events, readiness.Event.IsWarning)
@@ -57,7 +57,7 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	if err != nil || telling < 0 {
 		return Root{}
 	}
-	return Root{prefix + events[telling].Message, Cure{"check the class of the claim, and its provisioner", "kubectl get storageclasses"}}
+	return Root{prefix + events[telling].Message, Cure{"check the class of the PVC, and its provisioner", "kubectl get storageclasses"}}
 }
 
 // CureDeletedClaim returns the step for a terminating claim.

@@ -179,7 +179,7 @@ func findBlockingSibling(pod *unstructured.Unstructured, siblings []readiness.Po
 		return p.Age == readiness.Old && !kinds.HasEnded(p.Object) && fields.TextAt(p.Object, "spec", "nodeName") != ""
 	})
 	message := readiness.FindCondition(pod.Object, "PodScheduled").Message
-	for _, held := range [][2]string{{"free ports", "its host port"}, {"ReadWriteOncePod", "its claim"}, {"anti-affinity", "its node, because of an anti-affinity"}} {
+	for _, held := range [][2]string{{"free ports", "its host port"}, {"ReadWriteOncePod", "its PVC"}, {"anti-affinity", "its node, because of an anti-affinity"}} {
 		if old >= 0 && strings.Contains(message, held[0]) {
 			return Root{
 				"the new Pod can't be scheduled, and the old Pod " + siblings[old].GetName() + " may hold " + held[1],

@@ -32,7 +32,7 @@ func TestCauseBeginsWithItsRoot(t *testing.T) {
 	lost := pod("new", "", placed+", status: {containerStatuses: [{name: c, ready: true, state: {running: {}}}], "+unready+"}")
 	for name, c := range map[string]struct{ objects, forbidden, first, next string }{
 		"no claim":       {pending, "", "PersistentVolumeClaim data doesn't exist", "create PersistentVolumeClaim data"},
-		"no class":       {pending + claim("storageClassName: ssd"), "", "claim data gets no volume: StorageClass ssd doesn't exist", "create StorageClass ssd"},
+		"no class":       {pending + claim("storageClassName: ssd"), "", "PVC data gets no volume: StorageClass ssd doesn't exist", "create StorageClass ssd"},
 		"no right":       {pending + claim("storageClassName: ssd") + event("data", "type: Warning, message: unknown class"), "StorageClass", "unknown class", "provisioner"},
 		"first consumer": {pending + claim("") + event("data", "reason: WaitForFirstConsumer"), "", "not scheduled yet", "nodes"},
 		"no account":     {event("s", "reason: FailedCreate, message: robot not found"), "", "ServiceAccount robot doesn't exist", "create ServiceAccount robot"},

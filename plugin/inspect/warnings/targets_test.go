@@ -69,7 +69,7 @@ func TestUsedClaimInDeletion(t *testing.T) {
 	deletion := "deletionTimestamp: " + at("11:00")
 	deleted := newObject("v1", "PersistentVolumeClaim", "data-0", deletion, "")
 	operated := newObject("apps/v1", "StatefulSet", "web", ownedBy("example.org/v1", "Database", "db"), "")
-	const want = "claim data-0 is being deleted.*"
+	const want = "PVC data-0 is being deleted.*"
 	checkScenarios(t, map[string]scenario{
 		"deleted":          {set, pod + deleted, want},
 		"of an operator":   {newObject("example.org/v1", "Database", "db", "", ""), operated + pod + deleted, want},

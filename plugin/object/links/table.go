@@ -101,7 +101,7 @@ func listPodRows() []*Row {
 			Path:      "spec.volumeClaimTemplates.spec",
 			To:        storageClass,
 			NameAt:    "storageClassName",
-			Purpose:   "the class of new claims",
+			Purpose:   "the class of new PVCs",
 			MayDangle: true,
 		},
 	}

@@ -55,7 +55,7 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 		}
 	case errors.Is(err, ErrNoPreview):
 		c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion,
-			"not checked: whether changed Applications lose claims, because %v", err))
+			"not checked: whether changed Applications lose PVCs, because %v", err))
 		if c.Policy.Restores && kinds.IsDowngrade(o.Live, desired) {
 			c.judgeDowngrade(o, claims, listErr)
 		}

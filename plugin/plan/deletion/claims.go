@@ -42,7 +42,7 @@ func (c *check) judgeClaims(o *plan.Object, claims []member) {
 		refuseOrNote(o, "deleting it also deletes "+describeClaims(group), isAllowed, plan.PruneProtected)
 	}
 	if deletesItsClaims && c.cascades[o].lacksClaims {
-		refuseOrNote(o, "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed", isAllowed, plan.PruneProtected)
+		refuseOrNote(o, "deleting it also deletes its PVCs (whenDeleted: Delete), which can't be listed", isAllowed, plan.PruneProtected)
 	}
 }
 
@@ -63,7 +63,7 @@ func describeClaims(claims []member) string {
 		size := cmp.Or(fields.TextAt(claim.Object, "status", "capacity", "storage"), fields.TextAt(claim.Object, "spec", "resources", "requests", "storage"))
 		names = append(names, claim.GetName()+" ("+cmp.Or(size, "size unknown")+")")
 	}
-	return wording.Count(len(claims), "claim") + ": " + wording.List(names, maxNames)
+	return wording.Count(len(claims), "PVC") + ": " + wording.List(names, maxNames)
 }
 
 func newDependent(m member) plan.Dependent {

@@ -103,7 +103,7 @@ const (
 )
 
 func TestClaimsThatGoWithTheirOwner(t *testing.T) {
-	const one = "deleting it also deletes 1 claim: data (1Gi)"
+	const one = "deleting it also deletes 1 PVC: data (1Gi)"
 	for name, test := range map[string]struct {
 		deleted, forbidden string
 		claimOwners        []string
@@ -117,8 +117,8 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 		"a claim without an owner":      {deleted: "db"},
 		"a claim with a second owner":   {deleted: "db", claimOwners: []string{"StatefulSet/db", "Database/other"}},
 		"the ephemeral claim of a Pod":  {deleted: "db", claimOwners: []string{"Pod/db-0"}},
-		"claims that can't be listed":   {deleted: "db", forbidden: kinds.PersistentVolumeClaim.Kind, reason: "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed; allow it with --prune-protected"},
-		"an operator's unlisted claims": {deleted: "top", forbidden: kinds.PersistentVolumeClaim.Kind, note: "not checked: claims that are deleted with their owner in namespace x, because you may not list them"},
+		"claims that can't be listed":   {deleted: "db", forbidden: kinds.PersistentVolumeClaim.Kind, reason: "deleting it also deletes its PVCs (whenDeleted: Delete), which can't be listed; allow it with --prune-protected"},
+		"an operator's unlisted claims": {deleted: "top", forbidden: kinds.PersistentVolumeClaim.Kind, note: "not checked: PVCs that are deleted with their owner in namespace x, because you may not list them"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := &world{t: t, forbidden: test.forbidden}

@@ -32,7 +32,7 @@ func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (re
 	case !g.Policy.PruneProtected:
 		return "deleting it needs --prune-protected", nil
 	case o.Ref.Kind == kinds.PersistentVolume.Kind && fields.TextAt(o.Live, "status", "phase") == "Bound":
-		return "a claim is bound to it", nil
+		return "a PVC is bound to it", nil
 	}
 	c, alone := g.walkHook(ctx, run, o)
 	checkClaims(ctx, c)

@@ -28,7 +28,7 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 		if canAdoptPods(o) {
 			o.Strategy.Propagation = metav1.DeletePropagationOrphan
 			o.AddFinding(plan.Note(plan.TypeDeletion,
-				"its Pods and claims stay, and the new StatefulSet adopts them"))
+				"its Pods and PVCs stay, and the new StatefulSet adopts them"))
 			continue
 		}
 		pods, err := c.Pods.List(ctx, o.Ref.Namespace, "")
@@ -44,7 +44,7 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 		}
 		o.Strategy.Propagation = metav1.DeletePropagationOrphan
 		o.AddFinding(plan.Note(plan.TypeDeletion,
-			"its claims stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes",
+			"its PVCs stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes",
 			len(o.Dependents)))
 	}
 }

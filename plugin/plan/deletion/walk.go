@@ -174,7 +174,7 @@ func (c *check) listCandidates(ctx context.Context, namespace string, s scope) (
 func (c *check) reportUnlisted(kind schema.GroupKind, namespace string, s scope, err error) {
 	name := kind.Kind + "s"
 	if kind == kinds.PersistentVolumeClaim {
-		name = "claims"
+		name = "PVCs"
 	}
 	for _, o := range s.all {
 		taken := c.cascades[o]
@@ -206,7 +206,7 @@ func (c *check) addOwned(ctx context.Context, lost losses, m member, scopes map[
 	question := ""
 	if m.ref.GroupKind() == kinds.PersistentVolumeClaim {
 		suspects = scopes[m.ref.Namespace].all
-		question = "the owners of claims" + describePlace(m.ref.Namespace)
+		question = "the owners of PVCs" + describePlace(m.ref.Namespace)
 	}
 	depth := pods.MaxOwners
 	if len(suspects)+len(scopes[""].custom) == 0 {

@@ -208,9 +208,9 @@ func describeEmpty(s storage) string {
 
 func describeClaims(adjectives string, names []string) string {
 	if len(names) == 1 {
-		return "the " + adjectives + "claim " + names[0]
+		return "the " + adjectives + "PVC " + names[0]
 	}
-	return "the " + adjectives + "claims " + wording.List(names, maxNames)
+	return "the " + adjectives + "PVCs " + wording.List(names, maxNames)
 }
 
 func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *view.Change) []finding {
@@ -237,7 +237,7 @@ func (w *world) checkApplication(ctx context.Context, c *view.Change) (out []fin
 		out = append(out, warn(c.Ref, "deletes %s with this version and these settings", describeClaims("", names)))
 	}
 	if c.Preview.Err != nil {
-		out = append(out, notChecked(c.Ref, "lost claims", c.Preview.Err))
+		out = append(out, notChecked(c.Ref, "lost PVCs", c.Preview.Err))
 	}
 	if !c.Preview.IsAnswered && kinds.IsDowngrade(c.Live, c.After) {
 		out = append(out, w.checkDowngrade(ctx, c)...)

@@ -86,7 +86,7 @@ func TestEffectsOfFilesAlone(t *testing.T) {
 		"workload leaves":   edit("", texts(deployment, "")),
 	})
 	checkScenarios(t, "data", map[string]scenario{
-		"renamed claim":  edit("", texts("old", "new"), "warning Deployment n/web gets the new, empty claim new instead of the claim old (1Gi)"),
+		"renamed claim":  edit("", texts("old", "new"), "warning Deployment n/web gets the new, empty PVC new instead of the PVC old (1Gi)"),
 		"clone":          edit("PersistentVolumeClaim new spec: {dataSource: {name: old}}", texts("claimName: old", "claimName: new")),
 		"existing claim": edit("", texts("claimName: old", "claimName: spare")),
 		"unknown claim":  edit("", texts("claimName: old", "claimName: other")),
@@ -208,20 +208,20 @@ func TestData(t *testing.T) {
 	claims, volume := claim("d-web-0")+claim("d-web-1"), "PersistentVolume pv spec: {persistentVolumeReclaimPolicy: Delete}"
 	const destroyed = " is deleted, and its volume (1Gi) is destroyed: the reclaim policy isn't Retain"
 	checkScenarios(t, "data", map[string]scenario{
-		"new claim":        {files: deployment, edits: next, added: "PersistentVolumeClaim new", others: claim("old"), want: texts("warning Deployment n/web gets the new, empty claim new instead of the claim old (1Gi)")},
-		"emptyDir":         {files: deployment, edits: texts(source, "emptyDir: {}"), others: claim("old"), want: texts("warning Deployment n/web gets the empty, temporary volume d instead of the claim old (1Gi)")},
+		"new claim":        {files: deployment, edits: next, added: "PersistentVolumeClaim new", others: claim("old"), want: texts("warning Deployment n/web gets the new, empty PVC new instead of the PVC old (1Gi)")},
+		"emptyDir":         {files: deployment, edits: texts(source, "emptyDir: {}"), others: claim("old"), want: texts("warning Deployment n/web gets the empty, temporary volume d instead of the PVC old (1Gi)")},
 		"clone":            {files: deployment, edits: next, added: "PersistentVolumeClaim new spec: {dataSource: {name: old}}", others: claim("old")},
 		"existing claim":   {files: deployment, edits: next, others: claim("old") + claim("new")},
-		"no mount":         {files: deployment, edits: texts(mount, ""), others: claim("old"), want: texts("warning Deployment n/web no longer mounts the claim old")},
-		"other subPath":    {files: deployment, edits: texts("/d}", "/d, subPath: v2}"), others: claim("old"), want: texts("warning Deployment n/web mounts the subPath v2 of the claim old instead of the root")},
+		"no mount":         {files: deployment, edits: texts(mount, ""), others: claim("old"), want: texts("warning Deployment n/web no longer mounts the PVC old")},
+		"other subPath":    {files: deployment, edits: texts("/d}", "/d, subPath: v2}"), others: claim("old"), want: texts("warning Deployment n/web mounts the subPath v2 of the PVC old instead of the root")},
 		"same files":       {files: deployment, edits: texts("/d}", "/d/v2, subPath: v2}"), others: claim("old")},
 		"other path":       {files: deployment, edits: texts("/d}", "/e}"), others: claim("old")},
-		"claim moves on":   {files: deployment, edits: texts(mount, ""), added: strings.ReplaceAll(deployment, "web", "db"), others: claim("old"), want: texts("info Deployment n/web no longer mounts the claim old")},
+		"claim moves on":   {files: deployment, edits: texts(mount, ""), added: strings.ReplaceAll(deployment, "web", "db"), others: claim("old"), want: texts("info Deployment n/web no longer mounts the PVC old")},
 		"unrelated claims": {files: deployment + claim("old"), edits: texts(claim("old"), "PersistentVolumeClaim new", "old", "new", "name: d", "name: e", "/d}", "/e}")},
 		"never bound":      {files: deployment, edits: next, added: "PersistentVolumeClaim new", others: "PersistentVolumeClaim old"},
 		"renamed volume":   {files: deployment, edits: texts("name: d", "name: e"), others: claim("old")},
-		"renamed template": {files: set, edits: texts("name: d", "name: e"), replaces: true, others: claims, want: texts("warning StatefulSet n/web gets the new, empty claims e-web-0, e-web-1 instead of the claims d-web-0 (1Gi), d-web-1 (1Gi)")},
-		"renamed workload": {files: set, edits: texts("Set web", "Set db"), others: claims, want: texts("warning StatefulSet n/db gets the new, empty claims d-db-0, d-db-1 instead of the claims d-web-0 (1Gi), d-web-1 (1Gi)")},
+		"renamed template": {files: set, edits: texts("name: d", "name: e"), replaces: true, others: claims, want: texts("warning StatefulSet n/web gets the new, empty PVCs e-web-0, e-web-1 instead of the PVCs d-web-0 (1Gi), d-web-1 (1Gi)")},
+		"renamed workload": {files: set, edits: texts("Set web", "Set db"), others: claims, want: texts("warning StatefulSet n/db gets the new, empty PVCs d-db-0, d-db-1 instead of the PVCs d-web-0 (1Gi), d-web-1 (1Gi)")},
 		"another program":  {files: set, edits: texts("Set web", "Set db", "web-1", "db", "app: web", "app: db"), others: claims},
 		"scaled up":        {files: set, edits: texts("replicas: 2", "replicas: 3"), others: claims},
 		"scaled to zero":   {files: set, edits: texts("replicas: 2", "replicas: 0"), others: claims + volume},
@@ -322,10 +322,10 @@ func TestRights(t *testing.T) {
 		"unbound role":       {added: all},
 		"aggregated":         {added: part, others: view, want: texts("info Group dev gains get on deployments.apps/scale in namespace n")},
 		"not aggregated":     {added: strings.Replace(part, "view", "edit", 1), others: view},
-		"first installation": {added: "ServiceAccount a\n" + admin, others: all, want: texts("info ServiceAccount n/a is new and gets its rights, also on *.*")},
+		"first installation": {added: "ServiceAccount a\n" + admin, others: all, want: texts("info ServiceAccount n/a is new and gets its permissions, also on *.*")},
 		"account of upgrade": {files: "ConfigMap c", added: "ServiceAccount a\n" + admin, others: all, want: texts("warning ServiceAccount n/a gains * on *.* in the whole cluster")},
 		"accepted":           {added: strings.Replace(admin, "roleRef", "meta: {annotations: {"+plan.AcceptAnnotation+": rights}}, roleRef", 1), others: all, want: texts("info ServiceAccount n/a gains * on *.* in the whole cluster")},
-		"forbidden":          {added: admin, forbidden: "ClusterRole", want: texts("not-checked ClusterRoleBinding admin is not checked for gained rights: you may not list ClusterRoles")},
+		"forbidden":          {added: admin, forbidden: "ClusterRole", want: texts("not-checked ClusterRoleBinding admin is not checked for gained permissions: you may not list ClusterRoles")},
 	})
 }
 

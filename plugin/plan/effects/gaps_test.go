@@ -58,7 +58,7 @@ func TestGapsInTraffic(t *testing.T) {
 func TestGapsInRollouts(t *testing.T) {
 	const (
 		onlyPod  = " Deployment n/web stops its only Pod before a new one is ready: maxUnavailable allows that"
-		ownClaim = " Deployment n/web may wait for its own claim data, which is ReadWriteOnce: the old Pod stays until a new one is ready. Use the strategy Recreate"
+		ownClaim = " Deployment n/web may wait for its own PVC data, which is ReadWriteOnce: the old Pod stays until a new one is ready. Use the strategy Recreate"
 		restarts = "info Deployment n/web restarts 1 Pod"
 		stops    = "rollingUpdate: {maxUnavailable: 1}"
 	)
@@ -71,7 +71,7 @@ func TestGapsInRollouts(t *testing.T) {
 		"shared claim":       {files: newWriter(""), edits: image, others: strings.Replace(dataClaim, "Once", "Many", 1), want: texts(restarts)},
 		"renamed": {
 			files: newWriter("") + dataClaim, edits: texts("Deployment web", "Deployment db"), handsOver: true,
-			want: texts("warning Deployment n/web stops before Deployment n/db starts: both write to claim data"),
+			want: texts("warning Deployment n/web stops before Deployment n/db starts: both write to PVC data"),
 		},
 	})
 }
@@ -99,14 +99,14 @@ func TestLostHosts(t *testing.T) {
 func TestReplacementGetsAnEmptyVolume(t *testing.T) {
 	files, fresh := newWriter("")+webService, "PersistentVolumeClaim fresh spec: {}"
 	other := texts("Deployment web", "Deployment db", "web-1", "db-1", "claimName: data", "claimName: fresh")
-	want := texts("warning Deployment n/db gets the new, empty claim fresh instead of the claim data (1Gi)")
+	want := texts("warning Deployment n/db gets the new, empty PVC fresh instead of the PVC data (1Gi)")
 	checkScenarios(t, "data", map[string]scenario{
 		"same labels":  {files: newWriter(""), edits: other, added: fresh, others: dataClaim, want: want},
 		"same Service": {files: files, edits: slices.Concat(other, texts("app: web", "app: db", "Path: /v", "Path: /db")), added: fresh, others: dataClaim, want: want},
 		"unrelated":    {files: files, edits: slices.Concat(other, texts("labels: {app: web", "labels: {app: db")), added: fresh, others: dataClaim},
 		"temporary volume": {
 			files: files, edits: texts("Deployment web", "Deployment db", "persistentVolumeClaim: {claimName: data}", "emptyDir: {}"), others: dataClaim,
-			want: texts("warning Deployment n/db gets the empty, temporary volume v instead of the claim data (1Gi)"),
+			want: texts("warning Deployment n/db gets the empty, temporary volume v instead of the PVC data (1Gi)"),
 		},
 	})
 }

@@ -124,7 +124,7 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 			// The author has given up the token, or the old account together with its rights.
 			isIntended := spec["automountServiceAccountToken"] == false ||
 				(old != account && len(after.roles[old]) == 0)
-			f := warn(ref, "loses all its rights: ServiceAccount %s will have none",
+			f := warn(ref, "loses all its permissions: ServiceAccount %s will have none",
 				account.Name).causedBy(accounts[account]...).noteIf(isIntended)
 			f.mayRepeat = true
 			out = append(out, f)

@@ -71,7 +71,7 @@ func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
 		}
 		name, mode := w.findKeptClaim(ctx, c)
 		if name != "" {
-			f := warn(c.Ref, "may wait for its own claim %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
+			f := warn(c.Ref, "may wait for its own PVC %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
 				name, mode)
 			out = append(out, f.noteIf(!stopsAllPodsFirst(withOldStrategy(c))))
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-const gainedRights = "gained rights"
+const gainedRights = "gained permissions"
 
 // right is one verb on one resource. An empty namespace means the whole cluster.
 type right struct {
@@ -212,9 +212,9 @@ func (r *rightsCheck) describeGains() []finding {
 	if len(installed) == 0 {
 		return out
 	}
-	f := inform(installed[0], "is new and gets its rights")
+	f := inform(installed[0], "is new and gets its permissions")
 	if len(installed) > 1 {
-		f = inform(installed[0], "and %s get their rights", wording.Count(len(installed)-1, "other new account"))
+		f = inform(installed[0], "and %s get their permissions", wording.Count(len(installed)-1, "other new account"))
 	}
 	if len(sensitive) > 0 {
 		f.text += ", also on " + wording.List(sets.List(sensitive), maxNames)

@@ -68,7 +68,7 @@ func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, 
 }
 
 func describeLostClaims(o *plan.Object) string {
-	return "its deletion would also delete the claim " + wording.List(o.NameLostClaims(), maxNames)
+	return "its deletion would also delete the PVC " + wording.List(o.NameLostClaims(), maxNames)
 }
 
 // listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a giver.

@@ -39,7 +39,7 @@ func keep(why string) func(*plan.Plan, *handover.Planner) {
 func TestOldWriterStopsFirst(t *testing.T) {
 	a, b, once := newWriter("a", ""), newWriter("b", ""), newClaim("ReadWriteOnce")
 	const waits = "Deployment b after Deployment a is deleted"
-	stops := lines(waits, "Deployment a stops first: both write to claim data")
+	stops := lines(waits, "Deployment a stops first: both write to PVC data")
 	terminating := strings.Replace(newPod("a", "a", ""), "namespace: x", "namespace: x, deletionTimestamp: '2026-01-01T00:00:00Z'", 1)
 	set := strings.Replace(newWorkload("StatefulSet", "a", "a", "volumeMounts: [{name: v, mountPath: /v}]", ""), "spec: {", "spec: {volumeClaimTemplates: [{metadata: {name: v}, spec: {accessModes: [ReadWriteOnce]}}], ", 1)
 	asJob := strings.NewReplacer("apps/v1, kind: Deployment", "batch/v1, kind: Job").Replace
@@ -48,7 +48,7 @@ func TestOldWriterStopsFirst(t *testing.T) {
 		"claim of the cluster":  {before: a, after: b, others: once, want: stops},
 		"shared claim":          {before: a, after: b, others: newClaim("ReadWriteOnce, ReadWriteMany")},
 		"a reader":              {before: a, after: newWriter("b", "readOnly: true"), others: once},
-		"a reader of one Pod":   {before: a, after: newWriter("b", "readOnly: true"), others: newClaim("ReadWriteOncePod"), want: lines(waits, "Deployment a stops first: only one Pod may use claim data")},
+		"a reader of one Pod":   {before: a, after: newWriter("b", "readOnly: true"), others: newClaim("ReadWriteOncePod"), want: lines(waits, "Deployment a stops first: only one Pod may use PVC data")},
 		"another claim":         {before: a, after: strings.Replace(b, "Name: data", "Name: other", 1), others: once},
 		"old one is idle":       {before: withoutReplicas(a), after: b, others: once},
 		"old Pod still ends":    {before: withoutReplicas(a), after: b, others: once + terminating, want: stops},
@@ -60,7 +60,7 @@ func TestOldWriterStopsFirst(t *testing.T) {
 		"new Job":               {before: a, after: asJob(b), others: once},
 		"claim of a template": {
 			before: set, after: strings.Replace(b, "Name: data", "Name: v-a-0", 1),
-			want: lines("Deployment b after StatefulSet a is deleted", "StatefulSet a stops first: both write to claim v-a-0"),
+			want: lines("Deployment b after StatefulSet a is deleted", "StatefulSet a stops first: both write to PVC v-a-0"),
 		},
 		"no right":    {before: a, after: b, forbidden: "PersistentVolumeClaim", want: lines("not checked: whether Deployment x/b can run beside Deployment x/a: things is forbidden: no right")},
 		"failed read": {before: a, after: b, failing: "PersistentVolumeClaim", want: lines("error: check whether Deployment x/b can run beside Deployment x/a: timeout")},
@@ -81,7 +81,7 @@ func TestNewWriterIsRefusedIfTheOldOneStays(t *testing.T) {
 		"a guard":          rename(keep("it is protected"), stays("it is protected")),
 		"refused deletion": rename(edit(t, "Deployment a", refuse), stays("its deletion is refused")),
 		"orphaned Pods":    rename(edit(t, "Deployment a", orphan), stays("its deletion would leave its Pods running")),
-		"lost claim":       rename(edit(t, "Deployment a", addClaim), stays("its deletion would also delete the claim data")),
+		"lost claim":       rename(edit(t, "Deployment a", addClaim), stays("its deletion would also delete the PVC data")),
 		"incomplete plan":  rename(edit(t, "PersistentVolumeClaim data", refuse), "The old one stays until PersistentVolumeClaim x/data can be applied."),
 	})
 }

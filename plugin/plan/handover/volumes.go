@@ -53,7 +53,7 @@ func (s *search) describeSharedClaim(ctx context.Context, old volumeUser, o *pla
 			continue
 		}
 		if old.runsAlone && use.Writes && former.Writes {
-			return "both write to claim " + use.Name, nil
+			return "both write to PVC " + use.Name, nil
 		}
 		claim, err := s.findClaim(ctx, newClaimRef(o.Ref, use), former)
 		mode := kinds.FindExclusiveMode(claim)
@@ -61,9 +61,9 @@ func (s *search) describeSharedClaim(ctx context.Context, old volumeUser, o *pla
 		case err != nil:
 			return "", err
 		case mode != "" && use.Writes && former.Writes:
-			return "both write to claim " + use.Name, nil
+			return "both write to PVC " + use.Name, nil
 		case mode == kinds.ReadWriteOncePod:
-			return "only one Pod may use claim " + use.Name, nil
+			return "only one Pod may use PVC " + use.Name, nil
 		}
 	}
 	return "", nil

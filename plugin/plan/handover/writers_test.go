@@ -33,7 +33,7 @@ func TestRecreatedWorkloadStopsFirstOnAnyVolume(t *testing.T) {
 	const waits, stops = "Deployment b after Deployment a is deleted", "Deployment a stops first: both write to "
 	const local = "hostPath: {path: /srv/}"
 	checkScenarios(t, map[string]scenario{
-		"shared claim": rename(dataClaim, waits, stops+"claim data"),
+		"shared claim": rename(dataClaim, waits, stops+"PVC data"),
 		"host path":    rename(local, waits, stops+"host path /srv"),
 		"NFS":          rename("nfs: {server: files, path: /db}", waits, stops+"NFS export files:/db"),
 		"socket":       rename("hostPath: {path: /run/agent.sock}"),
@@ -93,7 +93,7 @@ func TestLivePodsSayWhoWrites(t *testing.T) {
 		"Job":                         {after: b, others: strings.Replace(pod, "apps/v1, kind: ReplicaSet", "batch/v1, kind: Job", 1) + once},
 		"only an old Pod has the claim": {
 			before: newDeployment("a"), after: b, others: pod + once,
-			want: lines("Deployment b after Deployment a is deleted", "Deployment a stops first: both write to claim data"),
+			want: lines("Deployment b after Deployment a is deleted", "Deployment a stops first: both write to PVC data"),
 		},
 		"failed read": {after: b, failing: "Pod", want: lines("error: check whether other Pods in namespace x write to the volumes of new workloads: timeout")},
 	})

@@ -118,7 +118,7 @@ func afterStorage(s *orderSide) {
 		case ref.Group == "storage.k8s.io", ref.GroupKind() == kinds.PersistentVolume:
 			s.link(s.group(name), Edge{On: i})
 		case ref.GroupKind() == kinds.PersistentVolumeClaim, kinds.IsWorkload(ref):
-			s.link(i, Edge{On: s.group(name), Why: "storage comes before claims and workloads"})
+			s.link(i, Edge{On: s.group(name), Why: "storage comes before PVCs and workloads"})
 		}
 	}
 }
@@ -160,7 +160,7 @@ func isConfiguration(ref object.Ref) bool {
 // afterAccess lets bindings wait for their role, and writes all access rights before
 // workloads. The API server reads the role to prevent an escalation of rights.
 func afterAccess(s *orderSide) {
-	const name = "access rights"
+	const name = "permissions"
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
 		switch {
@@ -170,7 +170,7 @@ func afterAccess(s *orderSide) {
 				s.linkRef(i, role, Edge{Hard: true, Origin: Preferred, Why: "the role that it binds"})
 			}
 		case kinds.IsWorkload(ref):
-			s.link(i, Edge{On: s.group(name), Why: "access rights come before workloads"})
+			s.link(i, Edge{On: s.group(name), Why: "permissions come before workloads"})
 		}
 	}
 }

@@ -104,7 +104,7 @@ func TestOrderOfReversedInput(t *testing.T) {
 	}, edgesOf(g, objects, "Order first"))
 	assert.Equal(t, []string{
 		"Namespace fresh, ready, hard", "storage classes and volumes",
-		"configuration of namespace fresh", "cluster-wide configuration", "access rights",
+		"configuration of namespace fresh", "cluster-wide configuration", "permissions",
 		"ServiceAccount shop, hard",
 	}, edgesOf(g, objects, "Deployment shop"))
 }

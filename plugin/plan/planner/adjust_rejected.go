@@ -23,7 +23,7 @@ const updateRefusedNote = "the server accepts the desired object as a new object
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
 // claimTemplateNote explains the limits of replacing a StatefulSet.
-const claimTemplateNote = "a new claim template only applies to new claims. A replacement keeps the existing claims with their size. " +
+const claimTemplateNote = "a new PVC template only applies to new PVCs. A replacement keeps the existing PVCs with their size. " +
 	"To expand one, raise its spec.resources.requests.storage with kubectl edit pvc"
 
 // blockRejected handles the server's refusal of an update. The object is blocked if a replacement

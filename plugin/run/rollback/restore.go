@@ -111,7 +111,7 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	case staysLeftOver && isUnchanged:
 		r.Kept = append(r.Kept, ref)
 	case staysLeftOver:
-		r.leave(ref, "it was only left over in that revision, and is a Job or a claim, has secret values, or never became ready")
+		r.leave(ref, "it was only left over in that revision, and is a Job or a PVC, has secret values, or never became ready")
 	case kinds.IsDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
 		r.Kept = append(r.Kept, ref)
 		if !isUnchanged {

@@ -16,7 +16,7 @@ import (
 
 // blockedSetNote replaces the annotation that an apply would need.
 const blockedSetNote = "a rollback reads no files, so it can't get the annotation. " +
-	"Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its Pods and claims, and roll back again"
+	"Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its Pods and PVCs, and roll back again"
 
 const timeLayout = "2006-01-02 15:04Z"
 

@@ -87,7 +87,7 @@ func (o *Observer) readCreation(r wait.ReadCreation) wait.Creation {
 	for _, claim := range o.listFirstClaims(r.Live) {
 		class := readiness.FindDecidingClass(claim.Object)
 		if class != "" && o.readClass(claim.Object).Binding == readiness.NoClass {
-			fault := "claim " + claim.GetName() + " gets no volume: StorageClass " + class + " doesn't exist"
+			fault := "PVC " + claim.GetName() + " gets no volume: StorageClass " + class + " doesn't exist"
 			return wait.Creation{ID: r.ID, Fault: fault, LacksClass: true}
 		}
 	}
