@@ -23,7 +23,7 @@ func ScrubError(err error, secrets ...map[string]any) error {
 
 // Scrub hides all masked values of the bodies in a text, in plain, escaped and encoded
 // form (see markDecoded). If a value is a document, its lines and inner values count as
-// secrets too (see splitIntoPieces). It also hides the logins of URLs.
+// secrets too (see splitIntoPieces). It also hides the logins of URLs. It keeps the names of the bodies, as in "Secret shop/db".
 //
 // Parts of a secret stay visible. Otherwise an attacker who can influence the text
 // could try parts, see which ones are hidden, and so find the secret step by step. For
@@ -32,7 +32,7 @@ func (m Masker) Scrub(text string, bodies ...map[string]any) string {
 	if m.Show {
 		return text
 	}
-	return hideLogins(m.With(bodies...).Secrets.hideIn(text))
+	return hideLogins(m.With(bodies...).Secrets.hideInMessage(text))
 }
 
 // Scrubber returns a function that does the same as Scrub for many texts.
@@ -71,7 +71,9 @@ func (m Masker) With(bodies ...map[string]any) Masker {
 		contents = append(contents, slices.DeleteFunc(splitIntoPieces(text), names.Has)...)
 	}
 	if len(contents) > 0 { // every printed line is scrubbed, and a matcher is costly to create
-		m.Secrets = m.Secrets.With(newSecrets(secretLists{contents: contents}))
+		added := newSecrets(secretLists{contents: contents})
+		added.addObjectNames(bodies)
+		m.Secrets = m.Secrets.With(added)
 	}
 	return m
 }
@@ -81,6 +83,21 @@ func (s *Secrets) hideIn(text string) string {
 	if s == nil || text == "" {
 		return text
 	}
+	return replaceHidden(s.findHidden(text))
+}
+
+// hideInMessage is like hideIn, but keeps the names of known objects.
+func (s *Secrets) hideInMessage(text string) string {
+	if s == nil || text == "" {
+		return text
+	}
+	text, hidden := s.findHidden(text)
+	s.keepObjectNames(text, hidden)
+	return replaceHidden(text, hidden)
+}
+
+// findHidden replaces the quoted short secrets in a text, and marks the bytes of the other secrets in the result.
+func (s *Secrets) findHidden(text string) (string, []bool) {
 	for secret := range s.short {
 		for _, quote := range []string{`"`, `'`, "`"} {
 			text = strings.ReplaceAll(text, quote+secret+quote, quote+Hidden+quote)
@@ -89,7 +106,7 @@ func (s *Secrets) hideIn(text string) string {
 	hidden := make([]bool, len(text))
 	s.matcher.markDecoded(view{text: text}, hidden, maxDepth)
 	keepPlaceholders(text, hidden)
-	return replaceHidden(text, hidden)
+	return text, hidden
 }
 
 // secretValues returns the decoded masked values of the bodies. A guess doesn't make the text around it a secret.

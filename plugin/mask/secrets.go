@@ -42,6 +42,8 @@ type secretLists struct {
 	guesses []string
 	// contents come from the masked places of objects.
 	contents []string
+	// objectNames has texts such as "Secret shop/db", which messages keep. See keepObjectNames.
+	objectNames []string
 }
 
 const (
@@ -80,6 +82,7 @@ func newSecrets(lists secretLists) *Secrets {
 	if len(s.values)+len(s.guesses)+len(s.contents) == 0 {
 		return nil
 	}
+	s.objectNames = sortedSet(slices.Clone(lists.objectNames))
 	s.sources = sync.OnceValue(func() *Secrets { return newSecrets(secretLists{values: s.values}) })
 	return s
 }
@@ -128,6 +131,7 @@ func Join(all []*Secrets) *Secrets {
 			joined.values = append(joined.values, s.values...)
 			joined.guesses = append(joined.guesses, s.guesses...)
 			joined.contents = append(joined.contents, s.contents...)
+			joined.objectNames = append(joined.objectNames, s.objectNames...)
 		}
 	}
 	return newSecrets(joined)
