@@ -125,5 +125,9 @@ func describeRecordOnly(only report.RecordOnly) string {
 		return fmt.Sprintf("manifest %s is new: apply will start tracking %s whose values already match the files",
 			manifest, wording.Count(only.Unrecorded, "existing object"))
 	}
-	return fmt.Sprintf("record only: manifest %s: %s", manifest, CleanParagraph(only.Reason, "    "))
+	reason := CleanParagraph(only.Reason, "    ")
+	if only.Outdated > 0 {
+		reason = "it lacks the current version of " + wording.Count(only.Outdated, "unchanged object")
+	}
+	return fmt.Sprintf("the record of manifest %s needs an update: %s", manifest, reason)
 }

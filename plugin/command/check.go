@@ -93,10 +93,11 @@ func (o *checkOptions) checkEach(
 	for _, e := range declared {
 		own := *o
 		own.source.Environment = config.ExampleName(e.Name)
+		result := environments.Outcome{Name: e.Name, Env: env}
 		if e.IsPattern() {
 			own.dryRun = "none"
+			result.Name += " (checked as " + own.source.Environment + ")"
 		}
-		result := environments.Outcome{Name: own.source.Environment, Env: env}
 		loader.Findings = nil
 		result.Err = own.check(ctx, env, loader, "environment "+result.Name+": ")
 		all = append(all, result)

@@ -93,8 +93,7 @@ func checkEffects(failOn []string, effects Findings) error {
 }
 
 func checkRemarks(failOn []string, remarks Findings) error {
-	var found []string
-	accepting := slices.Clone(failOn)
+	var found, accepting []string
 	for _, f := range remarks {
 		if !f.isRefusedBy(failOn) || f.HasFailed {
 			continue
@@ -107,7 +106,7 @@ func checkRemarks(failOn []string, remarks Findings) error {
 	if len(found) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--fail-on %s refuses the plan for %s: if you intend the change, use --fail-on %s",
+	return fmt.Errorf("--fail-on %s refuses the plan for %s: if you intend the change, add --fail-on=%s",
 		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), strings.Join(accepting, ","))
 }
 

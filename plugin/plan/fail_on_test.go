@@ -25,6 +25,17 @@ func TestAdviceForDriftKeepsTheOtherChecks(t *testing.T) {
 	}
 }
 
+func TestAdviceForARemarkOnlyAddsItsException(t *testing.T) {
+	remarks := Findings{{Type: "older-commit", Severity: SeverityCaution, Manifest: "web"}}
+	failOn := []string{FailOnWarning, FailOnDrift, "older-commit"}
+
+	err := CheckFindings(failOn, 0, nil, remarks)
+	require.Error(t, err)
+	_, advice, _ := strings.Cut(err.Error(), "add --fail-on=")
+	assert.Equal(t, "-older-commit", advice)
+	assert.NoError(t, CheckFindings(append(failOn, advice), 0, nil, remarks))
+}
+
 func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
 	data := Finding{Type: "data", Severity: SeverityWarning, IsEffect: true}
 	restart := Finding{Type: RestartEffect, Severity: SeverityWarning, IsEffect: true}

@@ -95,6 +95,8 @@ type Repair struct {
 	Reason string
 	// Unrecorded counts the unchanged objects that a new record gets. It is 0 for any other reason.
 	Unrecorded int
+	// Outdated counts the unchanged objects whose entries in an existing record are old or missing. It is 0 for any other reason.
+	Outdated int
 	// HasOnlyMoves is set if the record only loses objects to other manifests.
 	HasOnlyMoves bool
 }

@@ -25,6 +25,7 @@ const (
 	EventFailed    = "Failed"
 	EventRefused   = "Refused"
 	EventDeleted   = "Deleted"
+	EventLeft      = "Left"
 	EventWarning   = "Warning"
 	EventProgress  = "Progress"
 	EventSaved     = "Saved"
@@ -111,6 +112,14 @@ func (e Event) ref() string {
 func (e Event) word() string {
 	if e.Type == EventApplied && e.Op != plan.OpNone {
 		return string(e.Op)
+	}
+	return e.describeType()
+}
+
+// describeType returns the event's type as a word for people.
+func (e Event) describeType() string {
+	if e.Type == EventLeft {
+		return "unfinished"
 	}
 	return strings.ToLower(e.Type)
 }

@@ -66,7 +66,7 @@ var pastTense = map[plan.Op]string{
 func (m *liveModel) state(r *row) (printers.Mark, string) {
 	e := r.last
 	elapsed := seconds(e.Seconds)
-	word := strings.ToLower(e.Type)
+	word := e.describeType()
 	written, isWrite := pastTense[e.Op]
 	switch {
 	case r.isBusy():

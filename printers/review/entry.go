@@ -130,6 +130,9 @@ func (o layout) describeChange(r report.Object, c report.Change) item {
 	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")
 	}
+	if isCiphertext(r, c) {
+		it.brief = describeCiphertext(c)
+	}
 	if c.Difference.Added && !c.After.OK { // the section of added fields has the value
 		it.brief = as(styleOld, "- added by hand")
 	}
@@ -147,6 +150,21 @@ func (o layout) describeChange(r report.Object, c report.Change) item {
 		}
 	}
 	return it
+}
+
+// isCiphertext reports whether a change is about the encrypted values of a SealedSecret. Each has hundreds of random characters.
+func isCiphertext(r report.Object, c report.Change) bool {
+	return r.Kind == "SealedSecret" && len(c.Path) >= 2 && c.Path[0].Name == "spec" && c.Path[1].Name == "encryptedData"
+}
+
+func describeCiphertext(c report.Change) styled {
+	switch {
+	case !c.Before.OK:
+		return as(styleNew, "+ (encrypted)")
+	case !c.After.OK:
+		return as(styleOld, "- (encrypted)")
+	}
+	return as(styleUpdate, "changed (encrypted)")
 }
 
 // remarkOn returns a remark with the facts that the values of a change don't show.

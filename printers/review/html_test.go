@@ -64,7 +64,7 @@ func TestHTMLWorksInChromium(t *testing.T) {
 	}
 	program, err := exec.LookPath("chromium")
 	if err != nil {
-		t.Skip("needs chromium")
+		t.Skip("needs chromium: install it, and run `make test-rest`")
 	}
 	pages := map[string]string{"/": pageUser, "/page": samplePage(t)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -80,6 +80,44 @@ func TestSharedChangesNeverHideDrift(t *testing.T) {
 	assert.Less(t, strings.Count(text, "\n"), 10)
 }
 
+func TestSharedChangeCountsItsObjectsInPlainWords(t *testing.T) {
+	for kind, want := range map[string]string{
+		"Deployment":    "restarts the Pods of 10 workloads; 10 Deployments (--view text lists them)",
+		"NetworkPolicy": "10 NetworkPolicies (",
+		"Ingress":       "10 Ingress objects (",
+	} {
+		var all []report.Object
+		for i := range 10 {
+			o := updateOf(fmt.Sprint("o", i), "1.0", "2.0")
+			o.Kind = kind
+			o.Differences = []plan.Difference{{Path: ".v", At: fieldpath.MakePathOrDie("v"), Verdict: plan.VerdictChange, RestartsPods: kind == "Deployment"}}
+			all = append(all, o)
+		}
+		all[0].After["own"] = "x"
+		var out bytes.Buffer
+		options := printertest.Options(&out)
+		options.Columns = 200
+		require.NoError(t, Review(&report.Plan{Objects: all}, options))
+		assert.Contains(t, out.String(), want)
+		assert.Contains(t, out.String(), "2 changes (1 listed with other objects)")
+	}
+}
+
+func TestCiphertextOfASealedSecretTakesOneLine(t *testing.T) {
+	before := strings.Repeat("AgB4", 200)
+	after := strings.Repeat("AgC7", 200)
+	o := report.Object{
+		APIVersion: "bitnami.com/v1alpha1", Kind: "SealedSecret", Name: "db", Op: plan.OpUpdate,
+		Before: printertest.Body(t, "spec: {encryptedData: {a: "+before+", b: "+before+"}, template: {type: x}}"),
+		After:  printertest.Body(t, "spec: {encryptedData: {a: "+after+", c: "+after+"}, template: {type: z}}"),
+	}
+	shown := shownBy(t, Review, 80, o)
+	for _, line := range []string{`\.a +changed \(encrypted\)\n`, `\.b +- \(encrypted\)\n`, `\.c +\+ \(encrypted\)\n`, `type +x → z\n`} {
+		assert.Regexp(t, line, shown)
+	}
+	assert.NotContains(t, shown, "Ag")
+}
+
 func TestChangedSecretOfAChartGetsAHint(t *testing.T) {
 	o := updateOf("login", "<-- value not shown (#1)", "<-- value not shown (#2)")
 	o.Kind, o.Differences = "Secret", []plan.Difference{{Path: ".v", Verdict: plan.VerdictChange, Live: o.Before["v"], Desired: o.After["v"]}}

@@ -57,7 +57,7 @@ func (o layout) share(all []entry) []entry {
 			if own == nil && len(e.object.HookEvents) == 0 && !e.isRecreate {
 				continue
 			}
-			e.facts = slices.Insert(slices.Clone(e.facts), 1, piece{Text: fmt.Sprintf(" (%d shared)", moved)})
+			e.facts = slices.Insert(slices.Clone(e.facts), 1, piece{Text: fmt.Sprintf(" (%d listed with other objects)", moved)})
 		}
 		e.items = own
 		out = append(out, e)
@@ -122,7 +122,7 @@ func (g sharing) entry(all []entry, names printers.Names) entry {
 	}
 	facts := describeSharers(objects)
 	if len(g.restarted) > 0 {
-		facts = fmt.Sprintf("restarts %s of %d; %s", g.countPods(all), len(g.restarted), facts)
+		facts = fmt.Sprintf("restarts %s of %s; %s", g.countPods(all), wording.Count(len(g.restarted), "workload"), facts)
 	}
 	title := fmt.Sprintf("%s %d objects", what, len(objects))
 	return entry{
@@ -168,11 +168,19 @@ func describeSharers(objects []object.Ref) string {
 		return strings.Join(parts, "; ")
 	}
 	for _, kind := range kinds[:min(len(kinds), 2)] {
-		parts = append(parts, fmt.Sprintf("%d %s", len(names[kind]), kind))
+		parts = append(parts, countKind(len(names[kind]), kind))
 		rest = rest - len(names[kind])
 	}
 	if rest > 0 {
 		parts = append(parts, wording.Count(rest, "other"))
 	}
-	return strings.Join(parts, ", ") + "; --view text lists them"
+	return strings.Join(parts, ", ") + " (--view text lists them)"
+}
+
+// countKind returns a text such as "10 Deployments". A kind such as Ingress, or one with its group, has no simple plural.
+func countKind(n int, kind string) string {
+	if n > 1 && (strings.HasSuffix(kind, "s") || strings.Contains(kind, ".")) {
+		return fmt.Sprintf("%d %s objects", n, kind)
+	}
+	return wording.Count(n, kind)
 }

@@ -84,7 +84,7 @@ func (d *display) Ended(phase run.Phase) {
 	add(c.Skipped, "skipped", true)
 	add(c.Adopted, "adopted", false)
 	add(c.Kept, "kept", false)
-	add(c.Left, "left", false)
+	add(c.Left, "unfinished", false)
 	add(len(phase.Plan.Leftover), "left over", false)
 	add(phase.Plan.OmittedChanges(), "not selected", false)
 	d.env.Note("%s", cmp.Or(strings.Join(parts, ", "), "No object was changed."))

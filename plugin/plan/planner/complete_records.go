@@ -93,6 +93,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 		r.Unrecorded = stale
 		r.Reason = "apply will add " + wording.Count(stale, "object") + " to the record, which counts as a difference"
 	case stale > 0:
+		r.Outdated = stale
 		r.Reason = fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
 	case unmasked > 0:
 		r.Reason = fmt.Sprintf("the record has unmasked values of %s that mask rules now hide",

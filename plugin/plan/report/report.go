@@ -132,14 +132,15 @@ func (o Object) ReasonBesidesConflicts() string {
 type RecordOnly struct {
 	Manifest string `json:"manifest"`
 	Reason   string `json:"reason"`
-	// Unrecorded and HasOnlyMoves are those of plan.Repair.
+	// Unrecorded, Outdated and HasOnlyMoves are those of plan.Repair.
 	Unrecorded   int  `json:"-"`
+	Outdated     int  `json:"-"`
 	HasOnlyMoves bool `json:"-"`
 }
 
 func newRecordOnly(m plan.Manifest) RecordOnly {
 	r := m.Repair
-	return RecordOnly{Manifest: m.Name, Reason: r.Reason, Unrecorded: r.Unrecorded, HasOnlyMoves: r.HasOnlyMoves}
+	return RecordOnly{Manifest: m.Name, Reason: r.Reason, Unrecorded: r.Unrecorded, Outdated: r.Outdated, HasOnlyMoves: r.HasOnlyMoves}
 }
 
 // WithHooks returns the objects and then the hooks, for the views that show contents.
