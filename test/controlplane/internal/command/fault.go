@@ -62,6 +62,7 @@ func bindFault(cmd *cobra.Command, opts *faultOptions) {
 	flags.BoolVar(&opts.cutAfter, "cut-after", false, "perform the request, then close the connection without a response")
 	flags.DurationVar(&rule.CutIn.Duration, "cut-in", 0, "perform the request and respond, then close the connection after this time")
 	flags.DurationVar(&rule.Delay.Duration, "delay", 0, "delay the request by this time")
+	flags.StringVar(&rule.HoldFile, "hold", "", "create this file, and delay the request until the file is deleted")
 	flags.IntVar(&rule.KillPID, "kill-pid", 0, "kill this process and close the connection")
 	flags.StringVar(&rule.KillPIDFile, "kill-pid-file", "", "like --kill-pid, with the process id read from a file when the rule fires")
 	flags.StringVar(&opts.when, "when", "", "with --kill-pid or --cut: act before (default) or after the request is performed")

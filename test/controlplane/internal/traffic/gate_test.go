@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -141,6 +142,33 @@ func TestGateDelaysRequest(t *testing.T) {
 	}
 	if took := time.Since(began); took < 2*wait.Duration {
 		t.Errorf("took %s", took)
+	}
+}
+
+func TestGateHoldsRequestUntilItsFileIsDeleted(t *testing.T) {
+	s := serve(t, true)
+	file := filepath.Join(t.TempDir(), "held")
+	s.rule(t, Rule{HoldFile: file})
+	done := make(chan error, 1)
+	go func() {
+		_, _, err := s.get(t)
+		done <- err
+	}()
+	for range time.Minute / holdInterval {
+		if _, err := os.Stat(file); err == nil {
+			break
+		}
+		time.Sleep(holdInterval)
+	}
+	time.Sleep(3 * holdInterval)
+	if s.performed.Load() != 0 {
+		t.Error("the held request was performed")
+	}
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-done; err != nil || s.performed.Load() != 1 {
+		t.Errorf("performed %d times: %v", s.performed.Load(), err)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +26,7 @@ const (
 )
 
 // Rule disturbs matching requests. Its action is exactly one of Status, Cut, CutIn, KillPID,
-// KillPIDFile and Delay. Delay can also be combined with another action.
+// KillPIDFile, Delay and HoldFile. The last two can also be combined with another action.
 type Rule struct {
 	// Match is a Match as key=value pairs.
 	Match string `json:"match,omitempty"`
@@ -42,6 +43,8 @@ type Rule struct {
 	CutIn metav1.Duration `json:"cutIn,omitzero"`
 	// Delay waits before anything else.
 	Delay metav1.Duration `json:"delay,omitzero"`
+	// HoldFile is created when the rule fires. The request waits until that file is deleted.
+	HoldFile string `json:"holdFile,omitempty"`
 	// KillPID kills this process and then closes the connection.
 	KillPID int `json:"killPID,omitempty"`
 	// KillPIDFile is like KillPID with the process id read from a file when
@@ -68,8 +71,10 @@ func (r Rule) Validate() error {
 	switch {
 	case actions > 1:
 		return errors.New("a rule can have only one of a status, a cut and a kill")
-	case actions == 0 && r.Delay.Duration == 0:
+	case actions == 0 && r.Delay.Duration == 0 && r.HoldFile == "":
 		return errors.New("a rule needs a status, a cut, a kill or a delay")
+	case r.HoldFile != "" && !filepath.IsAbs(r.HoldFile):
+		return fmt.Errorf("hold %q: want an absolute path", r.HoldFile)
 	case r.Status != 0 && !slices.Contains(statuses(), r.Status):
 		return fmt.Errorf("status %d: want one of %v", r.Status, statuses())
 	case outOfBounds(r.Delay.Duration) || outOfBounds(r.CutIn.Duration):
@@ -101,6 +106,9 @@ func (r Rule) action() string {
 	var words []string
 	if r.Delay.Duration > 0 {
 		words = append(words, "delay "+r.Delay.Duration.String())
+	}
+	if r.HoldFile != "" {
+		words = append(words, "hold")
 	}
 	switch {
 	case r.Status != 0:

@@ -57,7 +57,7 @@ func (v *visit) serve(w http.ResponseWriter, r *http.Request) {
 		v.perform(w, r)
 		return
 	}
-	if !pause(r.Context(), rule.Delay.Duration) {
+	if !pause(r.Context(), rule.Delay.Duration) || !hold(r.Context(), rule.HoldFile) {
 		return
 	}
 	switch {
