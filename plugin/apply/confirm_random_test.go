@@ -15,16 +15,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // TestDisturbedRunsGetTheRightVerdict disturbs releases at random moments. A run must succeed and prune exactly if the
 // release gets healthy and keeps its values. TAZUNA_TEST_SEED selects other releases.
 func TestDisturbedRunsGetTheRightVerdict(t *testing.T) {
-	const releases = 60
+	releases := uint64(fixture.SampleSize(20, 60))
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("TAZUNA_TEST_SEED"), "1"), 10, 64)
 	require.NoError(t, err)
 	good := 0
-	for i := range uint64(releases) {
+	for i := range releases {
 		synctest.Test(t, func(t *testing.T) {
 			d := &disturbedRelease{fakeRelease: newFakeRelease(t), random: rand.New(rand.NewPCG(seed, i))}
 			d.addWorkloads()
@@ -47,7 +48,7 @@ func TestDisturbedRunsGetTheRightVerdict(t *testing.T) {
 			assert.Equal(t, "True", readiness.FindCondition(d.cluster.objects["Widget x/a"].Object, "Ready").Status, about)
 		})
 	}
-	assert.InDelta(t, releases/2, good, releases/4, "both verdicts must be frequent")
+	assert.InDelta(t, releases/2, good, float64(releases)/4, "both verdicts must be frequent")
 }
 
 type disturbedRelease struct {

@@ -19,7 +19,7 @@ func (w *world) disturb(t *testing.T, rules ...[]string) {
 	t.Helper()
 	dir, bin := os.Getenv("TAZUNA_TEST_CONTROLPLANE"), os.Getenv("TAZUNA_TEST_BIN")
 	if dir == "" || bin == "" {
-		t.Skip("TAZUNA_TEST_CONTROLPLANE and TAZUNA_TEST_BIN are not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	for _, rule := range rules {
 		args := append([]string{"fault", "--dir", dir, "--match", "user-agent=" + formatUserAgent(w.ns) + "," + rule[0]}, rule[1:]...)

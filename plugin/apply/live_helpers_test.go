@@ -49,7 +49,7 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()

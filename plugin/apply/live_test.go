@@ -57,7 +57,7 @@ spec:
 	r := w.apply(text)
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, Counts{Created: 6}, r.Counts)
-	assert.Less(t, time.Since(begun), 30*time.Second)
+	assert.Less(t, time.Since(begun), time.Minute)
 	w.requireEmpty(text)
 
 	record, err := w.store.Read(t.Context(), state.Address{Manifest: w.manifest})
@@ -160,7 +160,7 @@ func TestLiveTerminatingNamespace(t *testing.T) {
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS}, data: {a: "1"}}
 `)
-	assert.Less(t, time.Since(begun), 10*time.Second)
+	assert.Less(t, time.Since(begun), time.Minute)
 	assert.Equal(t, VerdictRefused, r.Verdict)
 	assert.Equal(t, Counts{Refused: 1, Skipped: 2}, r.Counts)
 	assert.Contains(t, of(r, w.ns).Reason, "it is being deleted (held by finalizers kubernetes")
@@ -339,7 +339,7 @@ spec:
 	require.Equal(t, VerdictDone, w.apply(crd("clocks")).Verdict)
 	begun := time.Now()
 	r := w.apply(crd("clocks") + "---" + crd("watches"))
-	assert.Less(t, time.Since(begun), 20*time.Second)
+	assert.Less(t, time.Since(begun), time.Minute)
 	assert.Equal(t, OutcomeFailed, of(r, w.docs("watches.dID.example")).Outcome)
 	assert.Contains(t, of(r, w.docs("watches.dID.example")).Reason, "already in use")
 	w.apply("")

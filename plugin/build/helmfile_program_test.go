@@ -15,7 +15,7 @@ import (
 
 func TestHelmfileProgramSeesThousandsOfKinds(t *testing.T) {
 	if _, err := exec.LookPath("helmfile"); err != nil || runtime.GOOS == "windows" {
-		t.Skip("needs helmfile and a shell")
+		t.Skip("needs helmfile and a shell: run `make test` with micromamba")
 	}
 	t.Setenv("HOME", t.TempDir())
 	dir := files(t, `

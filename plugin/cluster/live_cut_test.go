@@ -55,7 +55,7 @@ func controlplane(t *testing.T, args ...string) {
 	t.Helper()
 	dir, bin := os.Getenv("TAZUNA_TEST_CONTROLPLANE"), os.Getenv("TAZUNA_TEST_BIN")
 	if dir == "" || bin == "" {
-		t.Skip("TAZUNA_TEST_CONTROLPLANE and TAZUNA_TEST_BIN are not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	args = append([]string{args[0], "--dir", dir}, args[1:]...)
 	out, err := exec.CommandContext(t.Context(), filepath.Join(bin, "controlplane"), args...).CombinedOutput()

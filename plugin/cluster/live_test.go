@@ -41,7 +41,7 @@ func kubeconfig(tb testing.TB) string {
 	tb.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		tb.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		tb.Skip("needs a control plane: run `make test`")
 	}
 	return file
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -39,7 +40,7 @@ func liveWith(t *testing.T, wrap func(*rest.Config) *rest.Config, as ...string) 
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()
@@ -180,7 +181,9 @@ func TestLiveSession(t *testing.T) {
 // is stored in data and again in managedFields.
 func TestLiveManyObjects(t *testing.T) {
 	t.Parallel()
-	for word, name := range map[string]string{"short": "", "usual": strings.Repeat("x", 120), "long": strings.Repeat("y", 190), "hashed": strings.Repeat("z", 245)} {
+	names := map[string]string{"short": "", "usual": strings.Repeat("x", 120), "long": strings.Repeat("y", 190), "hashed": strings.Repeat("z", 245)}
+	for _, word := range fixture.Sample(1, slices.Sorted(maps.Keys(names))...) {
+		name := names[word]
 		t.Run(word, func(t *testing.T) {
 			t.Parallel()
 			manifest := freshManifest(t, word)

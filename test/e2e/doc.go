@@ -93,10 +93,14 @@
 //	                          patches
 //
 // Scripts must also work with the programs of macOS. test/house/portable_test.go lists the forms to
-// avoid. Give --socket a relative path, since $WORK may be too long for a socket. Two more programs
+// avoid. Give --socket a relative path, since $WORK may be too long for a socket. More programs
 // are on the PATH, also for shell scripts:
 //
 //	sha256-hex [FILE...]      print the SHA-256 of each file, or of the standard input
 //	time-limit DURATION PROGRAM ARG...
 //	                          run a program and pass on its exit code; kill it after DURATION
+//	while-held FILE PROGRAM ARG...
+//	                          wait until cpctl fault --hold FILE holds a request, run the program,
+//	                          and then release the request
+//	sample N CASE...          print the cases, or N of them if TAZUNA_TEST_SAMPLE has a seed
 package e2e

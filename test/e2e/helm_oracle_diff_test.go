@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // editedChart has fields of each way to merge. Each key of its values changes, adds or removes some of them.
@@ -109,7 +111,7 @@ func TestHelmDiffOracle(t *testing.T) {
 
 func playHelmUpgrades(t *testing.T, s site, random *rand.Rand, isServerSide bool) {
 	t.Helper()
-	const upgrades = 10
+	upgrades := fixture.SampleSize(4, 10)
 	defaults := strings.Join(listEditedValues(), ": a\n") + ": a\nsize: 1\ndefault: v"
 	p := newPlayer(t, s, "upgrades", map[string]string{
 		"Chart.yaml":         "{apiVersion: v2, name: web, version: 1.0.0}",

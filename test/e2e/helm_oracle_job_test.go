@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,6 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // The reasons for which the job of the guide stops.
@@ -236,7 +239,9 @@ func listRiskyUpgrades() map[string]riskyUpgrade {
 func TestHelmJobOracle(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t)
-	for name, upgrade := range listRiskyUpgrades() {
+	upgrades := listRiskyUpgrades()
+	for _, name := range fixture.Sample(8, slices.Sorted(maps.Keys(upgrades))...) {
+		upgrade := upgrades[name]
 		methods := []string{"true", "false"}
 		if upgrade.want != helmFails { // the method only changes how Helm writes
 			methods = methods[:1]

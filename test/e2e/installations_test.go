@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // installedManifest is one manifest in several namespaces. The first namespace has the first installation.
@@ -140,7 +141,7 @@ func TestAllCommandsMeanTheSameInstallation(t *testing.T) {
 		way{"--manifest NAME -e " + empty, "default", "", both})
 	all := listManifestCommands(newCommandTree())
 	require.Greater(t, len(all), 15)
-	for _, w := range ways {
+	for _, w := range fixture.Sample(4, ways...) {
 		asEnvironments := strings.Contains(w.naming, " -e ")
 		m := s.installManifest(t, asEnvironments, w.installed...)
 		for _, cmd := range all {

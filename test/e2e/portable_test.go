@@ -9,20 +9,27 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // TestMain puts programs on the PATH. Unlike the commands of scripts, a shell can run them.
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
 		"fake-gh":    newProgram(fakeGH),
+		"sample":     newProgram(printSample),
 		"sha256-hex": newProgram(printHashes),
 		"time-limit": newProgram(runWithTimeLimit),
+		"while-held": newProgram(runWhileHeld),
 	})
 }
 
@@ -74,6 +81,35 @@ func runWithTimeLimit(args []string) error {
 		return fmt.Errorf("%s didn't end within %s", args[1], limit)
 	}
 	return err
+}
+
+func printSample(args []string) error {
+	if len(args) < 2 {
+		return errors.New("usage: sample N CASE [CASE...]")
+	}
+	n, err := strconv.Atoi(args[0])
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(os.Stdout, strings.Join(fixture.Sample(n, args[1:]...), " "))
+	return nil
+}
+
+// maxWaitForHold limits the wait for a request that a failed run never sends.
+const maxWaitForHold = 2 * time.Minute
+
+func runWhileHeld(args []string) error {
+	if len(args) < 2 {
+		return errors.New("usage: while-held FILE PROGRAM [ARG...]")
+	}
+	file := args[0]
+	for begun := time.Now(); time.Since(begun) < maxWaitForHold; time.Sleep(waitPause) {
+		if _, err := os.Stat(file); err == nil {
+			runErr := runWithTimeLimit(slices.Concat([]string{maxWaitForHold.String()}, args[1:]))
+			return errors.Join(runErr, os.Remove(file))
+		}
+	}
+	return fmt.Errorf("no request was held within %s", maxWaitForHold)
 }
 
 func cmdReplace(ts *testscript.TestScript, neg bool, args []string) {

@@ -86,7 +86,7 @@ func TestPullRequestGuide(t *testing.T) {
 	t.Run("actionlint", func(t *testing.T) {
 		t.Parallel()
 		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
-			t.Skip("needs actionlint")
+			t.Skip("needs actionlint: run `make test-rest` with micromamba")
 		}
 		out, code := b.shell(t, "actionlint "+b.file(t, workflow, read(workflow)))
 		assert.Zero(t, code, out)

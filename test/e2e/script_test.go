@@ -16,6 +16,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // TestScripts runs every script in testdata/script. With -short, it runs only the main ones.
@@ -111,6 +113,7 @@ func (s site) setUp(env *testscript.Env) error {
 	env.Setenv("PATH", s.bin+string(os.PathListSeparator)+env.Getenv("PATH"))
 	env.Setenv("BIN", s.bin)
 	env.Setenv("GOGC", os.Getenv("GOGC"))
+	env.Setenv(fixture.SampleVariable, os.Getenv(fixture.SampleVariable))
 	env.Setenv("ID", id)
 	env.Setenv("NS", id)
 	if err := run.prepareAgain(env); err != nil {

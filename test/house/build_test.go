@@ -63,6 +63,20 @@ func TestReleaseIsCompiledLikeMakeBuild(t *testing.T) {
 	assert.Contains(t, files["Makefile"], "LDFLAGS := "+linker+"main.version=")
 }
 
+// A programmer who types go test ./... must learn how to run the skipped tests.
+func TestSkipsForMissingServersNameAMakeTarget(t *testing.T) {
+	files := textFiles(t)
+	skip := regexp.MustCompile(`\.Skip\("[^"]*(TAZUNA_|control plane|helm)[^"]*"`)
+	found := 0
+	for _, name := range namesOf(files, ".go") {
+		for _, call := range skip.FindAllString(files[name], -1) {
+			found++
+			assert.Contains(t, call, "`make ", name)
+		}
+	}
+	assert.NotZero(t, found)
+}
+
 // A renamed test would silently return to the stage that skips it.
 func TestListedTestsExist(t *testing.T) {
 	files := textFiles(t)

@@ -38,6 +38,11 @@ go_test() {
 		tee -a "$events" | "$dir/summary"
 }
 
+# use_samples makes the exhaustive tests run a seeded sample of their cases. The stage newest runs all cases.
+use_samples() {
+	export TAZUNA_TEST_SAMPLE="${TAZUNA_TEST_SAMPLE:-1}"
+}
+
 # match_names FILE prints a regular expression for the names in a file with comments.
 match_names() {
 	echo "^($(sed '/^#/d' "$1" | xargs | tr ' ' '|'))\$"
@@ -45,6 +50,7 @@ match_names() {
 
 # main: all unit and integration tests, and the main scripts.
 stage_main() {
+	use_samples
 	start_cluster "$chosen"
 	code=0
 	go_test -short ./test/e2e ./... || code=1 # the scripts start first, and wait while others compile
@@ -57,6 +63,7 @@ stage_main() {
 
 # rest: the scripts and documents that main leaves out, and the HTML view.
 stage_rest() {
+	use_samples
 	start_cluster "$chosen"
 	in_main="^TestScripts\$/$(match_names test/e2e/testdata/main-scripts.txt)|^TestDocuments\$/^README"
 	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./printers/review
@@ -117,8 +124,9 @@ stage_oldest() {
 	go_test -short -run '^TestScripts$' ./test/e2e
 }
 
-# newest: all tests on the newest Kubernetes, including those in long-tests.txt.
+# newest: all tests on the newest Kubernetes, including those in long-tests.txt, with all their cases.
 stage_newest() {
+	unset TAZUNA_TEST_SAMPLE
 	start_cluster "$newest"
 	go_test -timeout 90m ./test/e2e ./test/chaos ./plugin/...
 }
@@ -131,6 +139,7 @@ stage_controlplane() {
 
 # race: the tests of packages with goroutines or locks, or of $PACKAGES, with the race detector and a control plane.
 stage_race() {
+	use_samples
 	compiler=$(go env CC)
 	command -v "${compiler%% *}" >/dev/null 2>&1 || {
 		echo "test.sh: the race detector needs a C compiler, and $compiler is missing" >&2

@@ -98,7 +98,7 @@ func serveMutual(t *testing.T) (address, certFile, keyFile string) {
 func TestFetchesWhatHelmFetches(t *testing.T) {
 	helm, err := exec.LookPath(filepath.Join(os.Getenv("TAZUNA_TEST_BIN"), "helm"))
 	if err != nil {
-		t.Skip("needs helm")
+		t.Skip("needs helm: run `make test`")
 	}
 	address := serve(t, habits(t, serve(t, habits(t, ""))))
 	mutual, cert, key := serveMutual(t)

@@ -23,7 +23,7 @@ func live(t *testing.T) dynamic.Interface {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", file)
 	require.NoError(t, err)

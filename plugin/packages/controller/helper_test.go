@@ -123,7 +123,7 @@ func prepareWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", file)
 	require.NoError(t, err)

@@ -48,7 +48,7 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	t.Parallel()
 	flags := cluster.Flags()
@@ -208,7 +208,7 @@ func (w *world) helm(args ...string) string {
 	program, err := filepath.Abs(filepath.Join(bin, "helm"))
 	require.NoError(w.t, err)
 	if _, err := os.Stat(program); err != nil {
-		w.t.Skip("there is no helm in TAZUNA_TEST_BIN")
+		w.t.Skip("needs helm: run `make test`")
 	}
 	cmd := exec.CommandContext(w.t.Context(), program, append(args, "-n", w.ns)...)
 	home := w.t.TempDir()

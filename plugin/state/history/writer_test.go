@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // noise returns a text that can't be compressed below the given size.
@@ -27,7 +29,8 @@ func settings(value string) map[string]any { return configMap("settings", map[st
 // Runs with random objects are killed at random requests, also while they write several parts. Every
 // kept revision must have the objects of its run.
 func TestRevisionsSurviveKills(t *testing.T) {
-	for seed := range uint64(4) {
+	// An odd seed gives revisions with several parts.
+	for _, seed := range slices.Concat(fixture.Sample[uint64](1, 0, 2), fixture.Sample[uint64](1, 1, 3)) {
 		random, w := rand.New(rand.NewPCG(seed, 1)), newWorld(t)
 		w.saved.PartBytes = minPartBytes
 		want, lastGood := map[int][]map[string]any{}, 0

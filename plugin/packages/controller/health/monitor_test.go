@@ -70,7 +70,7 @@ func TestMonitorReportsChanges(t *testing.T) {
 func TestMonitorOnACluster(t *testing.T) {
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()

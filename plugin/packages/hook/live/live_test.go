@@ -30,7 +30,7 @@ func connect(t *testing.T) (*cluster.Client, string) {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("needs a control plane: run `make test`")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()
