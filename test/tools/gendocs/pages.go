@@ -37,12 +37,15 @@ func newRoot() *cobra.Command {
 
 // pages returns the text of every page by file name.
 func pages(root *cobra.Command) map[string]string {
-	out := map[string]string{}
+	shared := findSharedFlags(root)
+	out := map[string]string{sharedName: shared.page()}
 	var index strings.Builder
 	fmt.Fprintf(&index, "# Commands\n\nGenerated from the program by `make docs`. ")
-	fmt.Fprintf(&index, "Exit codes are in [the reference](../reference/exit-codes.md#exit-codes).\n\n| command | what it does |\n|---|---|\n")
+	fmt.Fprintf(&index, "Exit codes are in [the reference](../reference/exit-codes.md#exit-codes).\n")
+	fmt.Fprintf(&index, "A flag of several commands is described once, in [Shared flags](%s).\n", sharedName)
+	fmt.Fprintf(&index, "\n| command | what it does |\n|---|---|\n")
 	walk(root, func(c *cobra.Command) {
-		out[fileName(c)] = page(c)
+		out[fileName(c)] = page(c, shared)
 		if c != root {
 			fmt.Fprintf(&index, "| [%s](%s) | %s |\n", c.CommandPath(), fileName(c), cell(c.Short))
 		}
@@ -69,7 +72,7 @@ func fileName(c *cobra.Command) string {
 }
 
 // page returns the page of one command.
-func page(c *cobra.Command) string {
+func page(c *cobra.Command, shared sharedFlags) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s.\n", c.CommandPath(), strings.TrimSuffix(c.Short, "."))
 	if c.Runnable() {
@@ -86,9 +89,8 @@ func page(c *cobra.Command) string {
 	}
 	subcommands(&b, c)
 	for _, group := range help.GroupFlags(c) {
-		fmt.Fprintf(&b, "\n## %s\n\n%s", group.Title, flagTable(group.Flags))
+		fmt.Fprintf(&b, "\n## %s\n%s", group.Title, shared.describeGroup(group.Flags))
 	}
-	fmt.Fprintf(&b, "\nThe flags of every command are in the [list of commands](%s#flags-of-every-command).\n", indexName)
 	return b.String()
 }
 
@@ -107,14 +109,21 @@ func subcommands(b *strings.Builder, c *cobra.Command) {
 func flagTable(flags []*pflag.Flag) string {
 	var rows []string
 	for _, f := range flags {
-		name := "`--" + f.Name + "`"
-		if f.Shorthand != "" {
-			name = "`-" + f.Shorthand + "`, " + name
-		}
-		kind, usage := pflag.UnquoteUsage(f)
-		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s |", name, kind, defaultOf(f), cell(usage)))
+		rows = append(rows, flagRow(f))
 	}
 	return "| flag | value | default | |\n|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
+}
+
+func flagRow(f *pflag.Flag) string {
+	kind, usage := pflag.UnquoteUsage(f)
+	return fmt.Sprintf("| %s | %s | %s | %s |", flagName(f), kind, defaultOf(f), cell(usage))
+}
+
+func flagName(f *pflag.Flag) string {
+	if f.Shorthand == "" {
+		return "`--" + f.Name + "`"
+	}
+	return "`-" + f.Shorthand + "`, `--" + f.Name + "`"
 }
 
 // defaultOf returns the default of a flag; "" for an empty value. It replaces the home directory of

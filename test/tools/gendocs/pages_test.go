@@ -32,6 +32,21 @@ func TestShortDescriptionsAreWellFormed(t *testing.T) {
 	})
 }
 
+func TestSharedFlagIsDescribedOnce(t *testing.T) {
+	root := &cobra.Command{Use: "root"}
+	for name, usage := range map[string]string{"a": "Use the usual way", "b": "Use the usual way", "c": "Use another way"} {
+		c := &cobra.Command{Use: name, Run: func(*cobra.Command, []string) {}}
+		c.Flags().Bool("way", false, usage)
+		root.AddCommand(c)
+	}
+	got := pages(root)
+	assert.Contains(t, got[sharedName], "Use the usual way")
+	assert.NotContains(t, got[sharedName], "Use another way")
+	assert.Contains(t, got["a.md"], "[`--way`](FLAGS.md#common-flags)")
+	assert.NotContains(t, got["a.md"], "Use the usual way")
+	assert.Contains(t, got["c.md"], "Use another way")
+}
+
 func TestPagesAreStable(t *testing.T) {
 	first, second := pages(newRoot()), pages(newRoot())
 	assert.Equal(t, first, second)
