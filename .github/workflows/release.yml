@@ -19,7 +19,7 @@ jobs:
         with:
           go-version: 1.26.x
           cache-dependency-path: "**/go.sum"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Allow the sandbox of Chromium # Ubuntu's AppArmor denies it user namespaces
@@ -42,7 +42,7 @@ jobs:
         with:
           go-version: 1.26.x
           cache: false # a release is built from the sources alone
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
