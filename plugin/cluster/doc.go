@@ -1,6 +1,9 @@
-// Package cluster is the only client of the Kubernetes API server in this program. It
-// discovers how the server serves a kind, reads and writes objects, and fetches their
-// schemas.
+// Package cluster is the plugin's client of the Kubernetes API server. It discovers how
+// the server serves a kind, reads and writes objects, and fetches their schemas.
+//
+// Only application packages have other clients. Their controller also uses controller-runtime,
+// and their debug commands reach the controller's Pod with client-go's exec. The invariants
+// below don't cover those requests.
 //
 // # Flow of a request
 //
@@ -11,8 +14,8 @@
 // do repeats the request as retry.go decides. If the connection is lost during a write,
 // lost_write.go checks whether the server performed the write.
 //
-// Follow lists objects and then watches them. It reopens broken watches. No other
-// package opens a watch itself.
+// Follow lists objects and then watches them. It reopens broken watches. Apart from
+// controller-runtime, no other package opens a watch itself.
 //
 // Mappings come from kubectl's discovery cache. Schemas come from the OpenAPI v3
 // document of a group version, which is cached on disk under its hash.
