@@ -3,7 +3,7 @@
 # Create the environments prod-plan and prod in the repository, each with the secrets KUBECONFIG and
 # TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
 # The environment staging needs a KUBECONFIG too. Limit it to main.
-# The environment preview needs a KUBECONFIG without rights in production, since every branch can read it.
+# The environment preview needs a KUBECONFIG without permissions in production, since every branch can read it.
 # Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
 name: deploy
 

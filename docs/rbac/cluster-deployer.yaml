@@ -1,5 +1,5 @@
 # For users who set up clusters: namespaces, CRDs, roles, webhook configurations and
-# namespaced objects. To grant rights, a user must have them or have the verb escalate.
+# namespaced objects. To grant permissions, a user must have them or have the verb escalate.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: tazuna-cluster-deployer}

@@ -29,7 +29,7 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, watch, create, patch, delete]
-# For explaining a failed rollout. Without these rights, the explanation is shorter.
+# For explaining a failed rollout. Without these permissions, the explanation is shorter.
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log], verbs: [get]}
 - {apiGroups: [apps], resources: [replicasets], verbs: [get, list]}

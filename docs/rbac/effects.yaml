@@ -1,5 +1,5 @@
 # Optional, beside another role: lets diff, plan and apply check all effects. Without one of
-# these rights, its check reports "not checked" and the run goes on.
+# these permissions, its check reports "not checked" and the run goes on.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-effects, namespace: APP}

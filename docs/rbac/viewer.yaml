@@ -1,7 +1,7 @@
 # For users who only read: diff, plan, history, state list, state diff. A dry run needs
-# write rights, so differences are marked "not verified by the server".
+# write permissions, so differences are marked "not verified by the server".
 #
-# In namespace tazuna. Without the right to read Secrets, the plugin knows only the hashes
+# In namespace tazuna. Without permission to read Secrets, the plugin knows only the hashes
 # of the last apply, can't detect changed Secrets, and can't read the history.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

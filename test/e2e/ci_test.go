@@ -16,15 +16,17 @@ import (
 // shellBlocks matches the commands in a document.
 var shellBlocks = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 
-// TestRecipesOfCI runs every block of commands in docs/reference/exit-codes.md in order. The directory has a
+// TestRecipesOfCI runs every block of commands in the pages on exit codes and saved plans, in order. The directory has a
 // tazuna.yaml, and there is no terminal, as in a CI job.
 func TestRecipesOfCI(t *testing.T) {
 	t.Parallel()
 	b := newSlowSite(t).newSandbox(t, "recipes")
-	document, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "exit-codes.md"))
-	require.NoError(t, err)
-	blocks := shellBlocks.FindAllStringSubmatch(string(document), -1)
-	require.NotEmpty(t, blocks)
+	var blocks [][]string
+	for _, page := range []string{"exit-codes.md", "saved-plans.md"} {
+		found := shellBlocks.FindAllStringSubmatch(readText(t, filepath.Join(repository(t), "docs", "reference", page)), -1)
+		require.NotEmpty(t, found, page)
+		blocks = append(blocks, found...)
+	}
 
 	b.file(t, "tazuna.yaml", strings.ReplaceAll(`
 apiVersion: tazuna.pepabo.com/v1

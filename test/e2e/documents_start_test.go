@@ -1,15 +1,39 @@
 package e2e
 
+const (
+	beforeReadme = `cp -R "$SOURCES/demo" .
+mkdir -p .kube overlays/prod
+kubectl config rename-context "$(kubectl config current-context)" prod
+cp "$KUBECONFIG" .kube/config
+echo 'resources: [settings.yaml]' >overlays/prod/kustomization.yaml
+` + oneObject + "overlays/prod/settings.yaml\n"
+
+	// startDev leaves packages dev running. The time limit ends it if the test fails before stopDev.
+	startDev = `time-limit 5m sh -c 'echo $$ >dev.pid; exec kubectl-tazuna packages dev blog -n sandbox' >dev.log 2>&1 &
+for try in $(seq 600); do grep -q 'revision 1 is applied' dev.log && exit 0; sleep 0.2; done
+cat dev.log
+exit 1`
+
+	stopDev = `kill "$(cat dev.pid)"
+for try in $(seq 600); do kill -0 "$(cat dev.pid)" 2>/dev/null || break; sleep 0.2; done
+same '' "$(kubectl get deployments -n sandbox -o name)"
+kubectl get configmap settings -n "$NAMESPACE"
+`
+)
+
 // startReaders returns the first pages of the manual.
 func startReaders() map[string]reader {
 	return map[string]reader{
 		"docs/quick-start.md": {env: []string{"TAZUNA_VIEW=changes", "COLUMNS=100"}},
 		"README.md": {
-			prepare: "mkdir -p overlays/prod\n" + oneObject + `overlays/prod/settings.yaml
-echo 'resources: [settings.yaml]' >overlays/prod/kustomization.yaml
-` + webChart,
-			fill: []string{"oci://registry.example.com/cache", "./chart --dry-run"},
-			skip: map[string]string{"make ": "CI runs the make targets", "kubectl krew": "needs krew"},
+			prepare: beforeReadme + webChart,
+			fill: []string{
+				"oci://registry.example.com/cache", "./chart --dry-run",
+				"-n shop", "-n $NAMESPACE",
+				"kubectl tazuna packages dev blog -n sandbox", startDev,
+			},
+			skip:  map[string]string{"make ": "CI runs the make targets", "install bin/": "writes outside the sandbox"},
+			later: stopDev,
 		},
 		"docs/install.md": {
 			skip: map[string]string{

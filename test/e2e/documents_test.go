@@ -225,7 +225,8 @@ func (b *sandbox) shell(t *testing.T, script string) (string, int) {
 	t.Helper()
 	shell := exec.CommandContext(t.Context(), "sh", "-euc", script)
 	shell.Dir = b.home
-	shell.Env = append(os.Environ(), append(b.env(), "NAMESPACE="+b.namespace, "PATH="+b.bin+string(os.PathListSeparator)+os.Getenv("PATH"))...)
+	shell.Env = append(os.Environ(), b.env()...)
+	shell.Env = append(shell.Env, "NAMESPACE="+b.namespace, "SOURCES="+repository(t), "PATH="+b.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := shell.CombinedOutput()
 	code, err := exitCode(err)
 	require.NoError(t, err)
@@ -245,8 +246,9 @@ func TestCommandsAreSplitAndConfirmed(t *testing.T) {
 // TestEveryDocumentedCommandIsTested fails if no test runs the commands of a document.
 func TestEveryDocumentedCommandIsTested(t *testing.T) {
 	elsewhere := map[string]string{
-		"docs/reference/exit-codes.md": "TestRecipesOfCI", "docs/packages/write.md": "TestPackagesDocument",
-		"docs/packages/run.md": "TestPackagesTroubleshooting", "docs/packages/debug.md": "TestPackagesTroubleshooting",
+		"docs/reference/exit-codes.md": "TestRecipesOfCI", "docs/reference/saved-plans.md": "TestRecipesOfCI",
+		"docs/packages/write.md": "TestPackagesDocument",
+		"docs/packages/run.md":   "TestPackagesTroubleshooting", "docs/packages/debug.md": "TestPackagesTroubleshooting",
 		"docs/guides/pull-requests.md":  "TestPullRequestGuide",
 		"docs/guides/images.md":         "TestPullRequestGuide",
 		"docs/reference/performance.md": "make bench",

@@ -3,6 +3,7 @@ package house
 import (
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,6 +46,17 @@ func TestLinks(t *testing.T) {
 		}
 	}
 	require.NotZero(t, followed)
+}
+
+func TestIndexLinksEveryPageOfTheManual(t *testing.T) {
+	files := textFiles(t)
+	for _, name := range namesOf(files, ".md") {
+		page, isInDocs := strings.CutPrefix(name, "docs/")
+		isIndexed := slices.Contains([]string{".", "guides", "concepts", "reference", "packages"}, path.Dir(page))
+		if isInDocs && isIndexed && page != "README.md" {
+			assert.Contains(t, files["docs/README.md"], "]("+page+")")
+		}
+	}
 }
 
 func isDirectory(files map[string]string, name string) bool {
