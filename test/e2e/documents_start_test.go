@@ -32,7 +32,7 @@ func startReaders() map[string]reader {
 				"-n shop", "-n $NAMESPACE",
 				"kubectl tazuna packages dev blog -n sandbox", startDev,
 			},
-			skip:  map[string]string{"make ": "CI runs the make targets", "install bin/": "writes outside the sandbox"},
+			skip:  map[string]string{"make ": "CI runs the make targets", "export PATH": "the tests have the program on their PATH"},
 			later: stopDev,
 		},
 		"docs/install.md": {

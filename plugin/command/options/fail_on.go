@@ -35,10 +35,11 @@ func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 
 // AddFailOnFlag adds --fail-on. defaultText ends its help.
 func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
-	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
-		"drift (overwritten live changes), older-commit (files older than the deployed ones), "+
-		"hidden-tag (a changed image that --keep-images ignores), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
-		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+", or none. -NAME accepts one type of effect or warning"+defaultText,
+	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
+		"warning (any warning), drift (overwritten live changes), added (fields that people added), "+
+		"older-commit (files older than the deployed ones), hidden-tag (a changed image that --keep-images ignores), or none. "+
+		"You can also name a type of warning: "+strings.Join(slices.Concat(effects.Types(), plan.ListWarningTypes()), ", ")+
+		". -TYPE accepts one type"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
 		flags.Briefly("Exit with 3, before any write, on findings such as warning, drift or older-commit"))
 }

@@ -43,7 +43,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 // AddChangeNamespaceFlag adds --change-namespace.
 func AddChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
 	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
-		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
+		"Allow a move to another namespace. Delete the objects in the old one, even if another installation or environment may use them",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo)
 }
 

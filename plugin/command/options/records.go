@@ -99,6 +99,6 @@ const recordNamespaceFlag = "record-namespace"
 // AddRecordNamespaceFlag adds the flag of a command that uses records.
 func AddRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
 	flags.For(cmd).StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
-		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
+		"Namespace that stores the record, usually that of your objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
 }

@@ -102,7 +102,7 @@ func AddClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	AddBuildOverrideFlags(cmd, s)
 	f := flags.For(cmd)
 	AddKeepImagesFlag(cmd, s)
-	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Take the --image overrides that this environment runs",
+	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Copy the deployed --image overrides from the named environment, such as staging",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 

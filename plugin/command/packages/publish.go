@@ -96,7 +96,7 @@ Automatic updates never pick a pre-release, and Deckhouse doesn't list one.`,
 func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	f.StringVarP(&o.tag, "tag", "t", "", "Where to write the images: "+o.form, flags.Common)
-	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs", flags.Common)
+	f.BoolVar(&o.overwrite, "overwrite", false, "Replace a version of the package in the registry, even if its content differs", flags.Common)
 	o.output.AddFlag(cmd, &report.Published{})
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }

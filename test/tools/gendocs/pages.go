@@ -38,7 +38,7 @@ func newRoot() *cobra.Command {
 // pages returns the text of every page by file name.
 func pages(root *cobra.Command) map[string]string {
 	shared := findSharedFlags(root)
-	out := map[string]string{sharedName: shared.page()}
+	out := map[string]string{sharedName: shared.page(root)}
 	var index strings.Builder
 	fmt.Fprintf(&index, "# Commands\n\nGenerated from the program by `make docs`. ")
 	fmt.Fprintf(&index, "Exit codes are in [the reference](../reference/exit-codes.md#exit-codes).\n")
@@ -111,7 +111,7 @@ func flagTable(flags []*pflag.Flag) string {
 	for _, f := range flags {
 		rows = append(rows, flagRow(f))
 	}
-	return "| flag | value | default | |\n|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
+	return "| flag | value | default | meaning |\n|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
 }
 
 func flagRow(f *pflag.Flag) string {

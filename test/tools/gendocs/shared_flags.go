@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -50,22 +51,57 @@ func (s sharedFlags) has(f *pflag.Flag) bool {
 }
 
 // page returns the page that describes the shared flags, in the groups of the help.
-func (s sharedFlags) page() string {
-	groups := map[flags.Group][]*pflag.Flag{}
+func (s sharedFlags) page(root *cobra.Command) string {
+	users := s.listUsers(root)
+	rows := map[flags.Group][]string{}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		group := findGroup(s[name])
-		groups[group] = append(groups[group], s[name])
+		rows[group] = append(rows[group], flagRow(s[name])+" "+nameUsers(users[name])+" |\n")
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Shared flags\n\nSeveral [commands](%s) have these flags. The page of a command names the ones that it accepts.\n", indexName)
-	fmt.Fprintf(&b, "If that page describes a flag itself, its description applies.\n")
+	fmt.Fprintf(&b, "# Shared flags\n\nSeveral [commands](%s) have these flags. In the last column, \"state …\" stands for several subcommands of `state`.\n", indexName)
+	fmt.Fprintf(&b, "The page of each command lists all its flags, and describes those that have another meaning there.\n")
 	fmt.Fprintf(&b, "Every command also accepts [kubectl's flags](%s#flags-of-every-command), such as `--context` and `-n`.\n", indexName)
 	for _, group := range flags.ListGroups() {
-		if len(groups[group]) > 0 {
-			fmt.Fprintf(&b, "\n## %s\n\n%s", group, flagTable(groups[group]))
+		if len(rows[group]) > 0 {
+			fmt.Fprintf(&b, "\n## %s\n\n| flag | value | default | meaning | commands |\n|---|---|---|---|---|\n", group)
+			b.WriteString(strings.Join(rows[group], ""))
 		}
 	}
 	return b.String()
+}
+
+// listUsers returns the commands of each shared flag, by their paths below the root.
+func (s sharedFlags) listUsers(root *cobra.Command) map[string][]string {
+	users := map[string][]string{}
+	walk(root, func(c *cobra.Command) {
+		for _, group := range help.GroupFlags(c) {
+			for _, f := range slice.Filter(group.Flags, s.has) {
+				users[f.Name] = append(users[f.Name], strings.TrimPrefix(c.CommandPath(), root.CommandPath()+" "))
+			}
+		}
+	})
+	return users
+}
+
+// nameUsers joins the subcommands of one command, as in "state …".
+func nameUsers(paths []string) string {
+	var parents []string
+	below := map[string][]string{}
+	for _, path := range paths {
+		parent, _, _ := strings.Cut(path, " ")
+		parents = append(parents, parent)
+		below[parent] = append(below[parent], path)
+	}
+	var names []string
+	for _, parent := range slices.Compact(parents) {
+		if len(below[parent]) == 1 {
+			names = append(names, below[parent][0])
+		} else {
+			names = append(names, parent+" …")
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // describeGroup returns a table with a command's own flags, and a line that names its shared ones.
