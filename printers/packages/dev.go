@@ -27,8 +27,8 @@ func Verdict(save report.Save, o printers.Options) error {
 		head = fmt.Sprintf("Save %d failed: %s", save.Number, formatCause(save))
 	}
 	p.Text(addDetails(head, save))
-	for _, line := range formatActs(save) {
-		p.Text(line)
+	for _, line := range formatAllActs(save, o) {
+		p.Line(line)
 	}
 	return p.Flush()
 }
@@ -53,23 +53,40 @@ func addDetails(head string, v report.Save) string {
 	return printers.CleanParagraph(strings.Join(lines, "\n"), "  ")
 }
 
-// DevScreen returns the live screen of "packages dev" in at most rows lines. If they are too few, it
-// first leaves out hooks, and then the end of the verdict.
-func DevScreen(save report.Save, o printers.Options, rows int, hasKeys bool) []string {
+// maxActLinesAfterOutput leaves the upper part of the terminal to the output of a key.
+const maxActLinesAfterOutput = 6
+
+// DevView has the circumstances of the live screen.
+type DevView struct {
+	Rows    int
+	HasKeys bool
+	// FollowsOutput is set if a key has printed something about this save above the screen.
+	FollowsOutput bool
+}
+
+// DevScreen returns the live screen of "packages dev" in at most view.Rows lines. If they are too few, it
+// first leaves out hooks, then the least urgent acts, and then the end of the verdict.
+func DevScreen(save report.Save, o printers.Options, view DevView) []string {
 	p := newPrinter(o)
 	columns := o.TerminalColumns()
 	head := slices.Concat([]string{p.formatTitle(save)}, printers.Wrap(p.formatSteps(save.Steps), columns, 0), []string{""})
-	foot := append([]string{""}, printers.Wrap(p.formatKeys(save, hasKeys), columns, 0)...)
+	foot := append([]string{""}, printers.Wrap(p.formatKeys(save, view.HasKeys), columns, 0)...)
+	room := max(view.Rows-len(head)-len(foot), 2)
 	verdict := printers.Wrap(p.formatVerdict(save), columns, printers.Gap)
-	room := max(rows-len(head)-len(foot), 2)
+	roomForActs := max(room-len(verdict), room/3) // a long log must not hide a deletion
+	if view.FollowsOutput {
+		roomForActs = min(roomForActs, maxActLinesAfterOutput)
+	}
+	acts := fitActs(save, o, roomForActs, view.HasKeys)
+	room -= len(acts)
 	if len(verdict) > room {
 		verdict = append(verdict[:room-1], "  … (l prints the rest)")
 	}
-	lines := slices.Concat(head, p.formatHooks(save, room-len(verdict)), verdict, foot)
+	lines := slices.Concat(head, p.formatHooks(save, room-len(verdict)), verdict, acts, foot)
 	for i, line := range lines {
 		lines[i] = ansi.Truncate(strings.ReplaceAll(line, "\t", " "), columns, "…")
 	}
-	return lines[max(len(lines)-rows, 0):]
+	return lines[max(len(lines)-view.Rows, 0):]
 }
 
 func (p *printer) formatTitle(save report.Save) string {
@@ -98,7 +115,6 @@ func (p *printer) formatVerdict(save report.Save) string {
 		text = cmp.Or(save.Activity, "working")
 	}
 	lines := []string{p.Paint.Mark(mark) + " " + p.Options.Names.Shorten(addDetails(text, save))}
-	lines = append(lines, formatActs(save)...)
 	for _, note := range save.Notes {
 		lines = append(lines, "  "+printers.Paint(p.Paint.Comment, "note: "+printers.CleanCell(note)))
 	}
@@ -109,9 +125,9 @@ func (p *printer) formatKeys(save report.Save, hasKeys bool) string {
 	if !hasKeys {
 		return printers.Paint(p.Paint.Comment, "Ctrl-C quits.")
 	}
-	keys := "u queue   s snapshots   v values   r render   l log   q quit"
+	keys := diffKey + " diff  u queue  s snapshots  v values  r render  l log  q quit"
 	if slices.ContainsFunc(save.Hooks, func(h report.HookRow) bool { return h.Run > 0 }) {
-		keys = "b debug a hook   " + keys
+		keys = "b debug a hook  " + keys
 	}
 	return printers.Paint(p.Paint.Comment, keys)
 }
@@ -124,7 +140,7 @@ func (p *printer) formatHooks(save report.Save, room int) []string {
 	}
 	end := []string{""}
 	if len(hooks) >= room {
-		slices.SortStableFunc(hooks, func(a, b report.HookRow) int { return cmp.Compare(rankHook(a), rankHook(b)) })
+		slices.SortStableFunc(hooks, func(a, b report.HookRow) int { return cmp.Compare(rankHookRow(a), rankHookRow(b)) })
 		hooks = hooks[:room-2]
 		end = []string{fmt.Sprintf("  and %d more", len(save.Hooks)-len(hooks)), ""}
 	}
@@ -144,7 +160,7 @@ func (p *printer) formatHooks(save report.Save, room int) []string {
 	return append(lines, end...)
 }
 
-func rankHook(h report.HookRow) int {
+func rankHookRow(h report.HookRow) int {
 	mark, _ := describeHook(h)
 	return slices.Index([]printers.Mark{printers.MarkProblem, printers.MarkWaiting, printers.MarkDone, printers.MarkPending}, mark)
 }

@@ -30,11 +30,13 @@ type layout struct {
 	// restarts has the effects that the line of their object shows, and effects the others.
 	restarts map[object.Ref]plan.Finding
 	effects  []plan.Finding
+	// fullView is the flag or key that lists the objects of a shared change.
+	fullView string
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}}
+	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}, fullView: "--view text"}
 	hasLine := map[object.Ref]bool{}
 	for _, shown := range r.Objects {
 		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {

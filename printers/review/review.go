@@ -172,7 +172,11 @@ func closing(r *report.Plan) styled {
 	create := "to create"
 	update := "to update"
 	remove := "to delete"
+	adopt := "to adopt"
+	replace := "to replace"
 	if r.IsPast {
+		adopt = "adopted"
+		replace = "replaced"
 		create = "created"
 		update = "updated"
 		remove = "deleted"
@@ -182,8 +186,8 @@ func closing(r *report.Plan) styled {
 	add(s.Update, update, styleUpdate)
 	among(plan.OpUpdate, plan.VerdictDrift, "drifted", styleDrift)
 	among(plan.OpUpdate, plan.VerdictConflict, "by force", styleBad)
-	add(s.Adopt, "to adopt", "")
-	add(s.Replace, "to replace", styleReplace)
+	add(s.Adopt, adopt, "")
+	add(s.Replace, replace, styleReplace)
 	add(s.Delete, remove, styleOld)
 	add(s.Exists, "to wait for", "")
 	add(s.Skip, "skipped", "")

@@ -63,7 +63,7 @@ func (o layout) share(all []entry) []entry {
 		out = append(out, e)
 	}
 	for _, g := range groups.all {
-		out = append(out, g.entry(all, o.Names))
+		out = append(out, g.entry(all, o))
 	}
 	return out
 }
@@ -108,7 +108,7 @@ func (s *sharings) add(i int, it item, signature string, who []int) {
 	}
 }
 
-func (g sharing) entry(all []entry, names printers.Names) entry {
+func (g sharing) entry(all []entry, o layout) entry {
 	what := "Note on"
 	n := fieldsIn(g.items)
 	if n > 0 {
@@ -118,9 +118,9 @@ func (g sharing) entry(all []entry, names printers.Names) entry {
 	for _, i := range g.who {
 		r := all[i].object
 		ref := printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)
-		objects = append(objects, names.ShortenRef(ref))
+		objects = append(objects, o.Names.ShortenRef(ref))
 	}
-	facts := describeSharers(objects)
+	facts := describeSharers(objects, o.fullView)
 	if len(g.restarted) > 0 {
 		facts = fmt.Sprintf("restarts %s of %d; %s", g.countPods(all), len(g.restarted), facts)
 	}
@@ -146,7 +146,7 @@ func (g sharing) countPods(all []entry) string {
 }
 
 // describeSharers names a few objects, and counts the most frequent kinds of many.
-func describeSharers(objects []object.Ref) string {
+func describeSharers(objects []object.Ref, fullView string) string {
 	names := map[string][]string{}
 	for _, r := range objects {
 		kind := r.GroupKind().String()
@@ -174,5 +174,5 @@ func describeSharers(objects []object.Ref) string {
 	if rest > 0 {
 		parts = append(parts, wording.Count(rest, "other"))
 	}
-	return strings.Join(parts, ", ") + "; --view text lists them"
+	return strings.Join(parts, ", ") + "; " + fullView + " lists them"
 }

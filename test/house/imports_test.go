@@ -108,7 +108,7 @@ var mayImport = map[string][]string{
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
-	"plugin/packages/report":    {"plugin/packages/api", "plugin/readiness"},
+	"plugin/packages/report":    {"plugin/packages/api", "plugin/readiness", "plugin/plan"},
 	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/build/registry"},
 	"plugin/packages/hook":      {"plugin/packages/report", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
 	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},

@@ -33,11 +33,13 @@ Hooks run on this machine and see the cluster.
 The command needs no controller. Ctrl-C removes the instance.
 
 Each save gets one verdict: it is ready, or it has failed for a cause. A crashed container
-adds the end of its masked log. A few lines name the values and objects that hooks changed,
-and the workloads that restarted. Off a terminal, the verdict follows a timeline, which leaves
-out retries. A terminal shows one live screen, with these keys:
+adds the end of its masked log. Below the verdict, the save's changes follow as in "diff",
+with secrets masked. Warnings and deletions come first, and don't stop the command. Off a
+terminal, the verdict follows a timeline, which leaves out retries. A terminal shows one
+live screen, with these keys:
 
   b  replay a hook's last run in delve, in pdb or with the shell's -x
+  d  print all changes of the save
   u  print the queue           s  print the snapshots
   v  print the values          r  print the rendered objects
   l  print the log             q  quit, like Ctrl-C
@@ -47,9 +49,11 @@ With --show-secrets, b gives the hook real secrets instead of stand-ins, and s, 
 In a second terminal, dump, queue, snapshots, render, values, explain, status, logs and
 "hooks replay" answer for the instance, as NAMESPACE.INSTANCE.
 
-An unmet requirement is only a note, and each save resets the values of hooks. dev doesn't
-work in a cluster that protects the objects of applications (--protect). A controller leaves
-the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`
+dev writes the objects as you. The default policies of "packages install" forbid that, and
+so do Deckhouse's. In such a cluster, the command ends at once with an error.
+
+An unmet requirement is only a note, and each save resets the values of hooks. A controller
+leaves the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`
 
 func newDev(env *cli.Env) *cobra.Command {
 	o := &devOptions{}
@@ -105,6 +109,9 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if err := objects.CheckFree(ctx, client, o.instance.Namespace, o.instance.Name); err != nil {
+		return err
+	}
+	if err := checkUnprotected(ctx, client, o.instance); err != nil {
 		return err
 	}
 	sockets, err := locateDevSockets(env)

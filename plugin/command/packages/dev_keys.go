@@ -19,6 +19,7 @@ type devAction func(context.Context, printers.Options) error
 func (s *devSession) findAction(key progress.Key) devAction {
 	return map[progress.Key]devAction{
 		'b': s.debugHook,
+		'd': s.printActs,
 		'u': s.printQueues,
 		's': s.printSnapshots,
 		'v': s.printValues,
@@ -30,6 +31,10 @@ func (s *devSession) findAction(key progress.Key) devAction {
 // newClient returns the client for keys that obey --show-secrets.
 func (s *devSession) newClient() debug.Client {
 	return debug.Client{Transport: s.runtime.Transport, Masker: s.env.Masker(s.lint.in.showSecrets)}
+}
+
+func (s *devSession) printActs(_ context.Context, to printers.Options) error {
+	return packageprinters.Acts(s.save, to)
 }
 
 func (s *devSession) printQueues(ctx context.Context, to printers.Options) error {

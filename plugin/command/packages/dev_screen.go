@@ -20,6 +20,8 @@ type devScreen struct {
 	screen  *cli.Screen
 	keys    chan progress.Key
 	quit    func()
+	// askedSave is the number of the last save about which a key has printed something.
+	askedSave int
 }
 
 func newDevScreen(s *devSession, quit func()) *devScreen {
@@ -37,7 +39,11 @@ func (d *devScreen) update(ctx context.Context, save report.Save) error {
 			return err
 		}
 	}
-	return d.screen.Show(devLayout{save: save, keys: d.keys})
+	return d.screen.Show(d.newLayout(save))
+}
+
+func (d *devScreen) newLayout(save report.Save) devLayout {
+	return devLayout{save: save, keys: d.keys, followsOutput: d.askedSave == save.Number}
 }
 
 // handleKey closes the screen while an action uses the terminal. A failed action doesn't end the session.
@@ -47,7 +53,8 @@ func (d *devScreen) handleKey(ctx context.Context, key progress.Key) error {
 		return nil
 	}
 	env := d.session.env
-	defer func() { d.screen = env.ShowScreen(devLayout{save: d.session.save, keys: d.keys}, d.quit) }()
+	d.askedSave = d.session.save.Number
+	defer func() { d.screen = env.ShowScreen(d.newLayout(d.session.save), d.quit) }()
 	if err := d.screen.Close(); err != nil {
 		return err
 	}
@@ -80,12 +87,13 @@ func (d *devScreen) close() error {
 
 // devLayout implements cli.Layout. It passes keys on to the goroutine of the session.
 type devLayout struct {
-	save report.Save
-	keys chan<- progress.Key
+	save          report.Save
+	keys          chan<- progress.Key
+	followsOutput bool
 }
 
 func (l devLayout) Lines(o printers.Options, rows int, hasKeys bool) []string {
-	return packageprinters.DevScreen(l.save, o, rows, hasKeys)
+	return packageprinters.DevScreen(l.save, o, packageprinters.DevView{Rows: rows, HasKeys: hasKeys, FollowsOutput: l.followsOutput})
 }
 
 func (l devLayout) Press(key progress.Key, _ printers.Options) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/serve"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
@@ -157,6 +158,9 @@ func (s *devSession) refresh(ctx context.Context, display devDisplay) (err error
 		if s.save.SaveResult, err = s.observer.Observe(ctx); err != nil {
 			return fmt.Errorf("read the state of %s: %w", s.instance, err)
 		}
+	}
+	if denier := admission.ReadDenier(s.save.Cause); denier.IsOurs() { // it was installed after the start
+		return explainProtection(denier, s.instance)
 	}
 	if s.save.Number == 0 || ctx.Err() != nil {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
@@ -64,6 +65,31 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	for _, st := range stages {
 		u.merge(merged, st, due)
 	}
+	u.addEffects(ctx, merged)
+	return merged, ctx.Err()
+}
+
+// joinStages returns one plan with all objects of an upgrade, including its hooks.
+func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
+	joined := &plan.Plan{Context: u.Cluster.Context()}
+	for _, st := range stages {
+		joined.Objects = append(joined.Objects, st.plan.Objects...)
+	}
+	if !u.IsDev {
+		return joined
+	}
+	merged := &plan.Plan{Context: joined.Context}
+	for _, st := range stages {
+		u.merge(merged, st, true)
+	}
+	u.addEffects(ctx, merged)
+	isAboutHook := func(f plan.Finding) bool { return f.Type == plan.TypeApplication && !f.IsMistake() }
+	joined.Findings = slice.Reject(merged.Findings, isAboutHook)
+	return joined
+}
+
+// addEffects moves the deletions of merged stages to the end, and adds the effects on the cluster.
+func (u *upgrade) addEffects(ctx context.Context, merged *plan.Plan) {
 	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
 	var hooks []plan.HookRun
 	for _, p := range u.arranged.parts {
@@ -74,7 +100,6 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	finder := effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}
 	merged.Findings.Add(finder.Find(ctx, merged)...)
 	merged.Findings.Add(effects.CheckAnnotations(merged)...)
-	return merged, ctx.Err()
 }
 
 func rankRemoved(o *plan.Object) int {

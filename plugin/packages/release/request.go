@@ -44,8 +44,9 @@ type Request struct {
 	// Service.ProgressEvery, and one at the end, even after a failure. Calls don't overlap.
 	// It may be nil.
 	Progress func(api.Tracking)
-	// Begun receives the planned objects of a new revision, before they are applied. It may be nil.
-	Begun func(revision int, deadline time.Time, objects []*plan.Object)
+	// Begun receives the plan of a new revision, before it is applied. The plan only has findings if
+	// Service.IsDev is set. Begun may be nil.
+	Begun func(revision int, deadline time.Time, p *plan.Plan)
 	// HookValues are stored with a new revision: see Service.SavedValues.
 	HookValues []byte
 }

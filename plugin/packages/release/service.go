@@ -68,7 +68,8 @@ type Service struct {
 	// empty, revisions aren't signed. Then a revision counts only for live objects that
 	// have the annotations of the release.
 	KeyNamespace string
-	// IsDev marks new revisions as those of "packages dev".
+	// IsDev marks new revisions as those of "packages dev". An upgrade then also looks for the effects of
+	// its plan, which costs requests.
 	IsDev bool
 	// Warn receives warnings about objects that an uninstall leaves alone. An upgrade
 	// returns its warnings in the Outcome. Warn may be nil.

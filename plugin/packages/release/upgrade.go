@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -289,6 +288,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planEr
 // perform writes the pending revision, runs the stages and marks the revision as deployed
 // or failed.
 func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
+	planned := u.joinStages(ctx, stages)
 	revision, err := u.begin(ctx)
 	if err != nil {
 		return err
@@ -296,11 +296,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	u.outcome.Upgraded = true
 	u.announceClaims(ctx, revision.Number)
 	if u.Begun != nil {
-		var all []*plan.Object
-		for _, st := range stages {
-			all = append(all, st.plan.Objects...)
-		}
-		u.Begun(revision.Number, u.deadline, all)
+		u.Begun(revision.Number, u.deadline, planned)
 	}
 	run := &runner{
 		Service:         u.Service,

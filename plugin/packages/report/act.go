@@ -1,9 +1,14 @@
 package report
 
-// ActVerb is the kind of an Act.
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// ActVerb is the kind of an Act. The write of an apply has its plan.Op as the verb.
 type ActVerb string
 
-// The kinds of acts.
+// The other kinds of acts.
 const (
 	ActDeleted ActVerb = "deleted"
 	ActWrote   ActVerb = "wrote"
@@ -12,20 +17,29 @@ const (
 	ActDropped ActVerb = "no longer sets"
 	// ActRestarted is a workload whose Pod template an apply has changed.
 	ActRestarted ActVerb = "restarted"
+	// ActFound is a finding about the writes of an apply.
+	ActFound ActVerb = "found"
 )
 
-// Act is a change that has taken effect. Its texts are masked.
+// Act is a change that has taken effect, or a finding about such changes. All its parts are masked.
 type Act struct {
 	// Hook is "" for an act of the apply.
 	Hook string
 	Verb ActVerb
-	// Target is an object, or the path of a value.
+	// Target is an object, the path of a value, or the message of a finding.
 	Target string
 	// Content is the change of the value, or the written fields. It may be "".
 	Content string
+	// Object is set for a write of an apply in "packages dev", and Finding for ActFound.
+	Object  *planreport.Object
+	Finding *plan.Finding
+	// IsRepeated means that a hook has set the same value in the previous save.
+	IsRepeated bool
 }
 
-// HasSameTarget reports whether two acts differ at most in their content.
-func (a Act) HasSameTarget(other Act) bool {
-	return a.Hook == other.Hook && a.Verb == other.Verb && a.Target == other.Target
+// Replaces reports whether an earlier act is outdated by this one. Two applies may change different
+// fields of one object, and both acts then count.
+func (a Act) Replaces(earlier Act) bool {
+	hasSameTarget := a.Hook == earlier.Hook && a.Verb == earlier.Verb && a.Target == earlier.Target
+	return hasSameTarget && (a.Hook != "" || a.Content == earlier.Content)
 }

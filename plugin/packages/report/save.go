@@ -1,8 +1,11 @@
 package report
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -35,8 +38,28 @@ type SaveResult struct {
 	Trouble  string
 	Log      []string
 	Warnings []string
-	// Acts are the changes of the save, the most surprising first.
+	// Acts list what the save did.
 	Acts []Act
+}
+
+// ListChanges returns the acts of the save's applies as a report for the changes view.
+func (v SaveResult) ListChanges() *planreport.Plan {
+	var objects []planreport.Object
+	var findings plan.Findings
+	for _, act := range v.Acts {
+		if act.Object != nil {
+			objects = append(objects, *act.Object)
+		}
+		if act.Finding != nil {
+			findings.Add(*act.Finding)
+		}
+	}
+	return planreport.NewPast(objects, findings)
+}
+
+// HasChanges reports whether the save did more than to repeat the values of the previous one.
+func (v SaveResult) HasChanges() bool {
+	return slices.ContainsFunc(v.Acts, func(a Act) bool { return !a.IsRepeated && a.Verb != ActFound })
 }
 
 // IsOpen reports whether the save is still being processed.

@@ -117,6 +117,25 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	return m.maskBody(body), err // errors and notes may quote secrets
 }
 
+// MaskPlan returns the report of an application's plan, with the masking of "packages diff".
+func MaskPlan(p *plan.Plan, hide Hide) (*planreport.Plan, error) {
+	masked, err := newMask(false, hide).report(p, false)
+	if err != nil {
+		return nil, err
+	}
+	r, err := decodeAnswer[planreport.Plan](json.Marshal(masked))
+	if err != nil {
+		return nil, err
+	}
+	r.Restore()
+	for i, effect := range p.Findings.Effects() { // JSON lacks these fields
+		r.Effects[i].IsPlainRestart = effect.IsPlainRestart
+		r.Effects[i].IsRecreate = effect.IsRecreate
+		r.Effects[i].RestartedPods = effect.RestartedPods
+	}
+	return r, nil
+}
+
 func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
 	if full {
 		return planreport.NewFull(p, m)

@@ -3,18 +3,15 @@ package runtime
 import (
 	"context"
 	"slices"
-	"sync"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // maxKeptActs limits the acts that a guest keeps for one save.
-const maxKeptActs = 500
+const maxKeptActs = 10000
 
-// Acts returns the acts of a guest since its package was loaded. It has the last one for each target.
+// Acts returns the acts of a guest since its package was loaded, without those that later ones replace.
 func (r *Runtime) Acts(name string) []report.Act {
 	var acts []report.Act
 	r.set(func() {
@@ -23,61 +20,48 @@ func (r *Runtime) Acts(name string) []report.Act {
 		}
 	})
 	masker := r.Hide(name).Masker // a rendering may have found further secrets
-	for i := range acts {
-		acts[i].Content = masker.Scrub(acts[i].Content)
+	for i, act := range acts {
+		if act.Hook != "" {
+			acts[i].Content = masker.Scrub(act.Content)
+		}
 	}
 	return acts
 }
 
-// reportActs writes the acts of one run to the log, but without their content: more users can read a log than the values.
-func (r *Runtime) reportActs(ctx context.Context, a *app, acts []report.Act) {
+// reportHookActs writes the acts of one run to the log, but without their content: more users can read a log than the values.
+func (r *Runtime) reportHookActs(ctx context.Context, a *app, acts []report.Act) {
 	if len(acts) == 0 {
 		return
 	}
 	masker := r.newMasker(r.view(a))
+	actor := "hook " + acts[0].Hook
 	var paths []string
 	for _, act := range acts {
 		act.Target = masker.Scrub(act.Target)
-		actor := "the apply"
-		if act.Hook != "" {
-			actor = "hook " + act.Hook
-		}
-		r.Log.InfoContext(journal.Skip(ctx), "change", "application", a.name, "by", actor, "action", string(act.Verb), "target", act.Target)
+		r.logAct(ctx, a, actor, act)
+		r.keepAct(a, act)
 		if act.Verb == report.ActSet {
 			paths = append(paths, act.Target)
 		} else {
 			r.addToTimeline(a, "%s %s %s", actor, act.Verb, act.Target)
 		}
-		if r.Guest {
-			r.set(func() { a.keepAct(act) })
-		}
 	}
 	for _, path := range shortenList(paths, maxListed) {
-		r.addToTimeline(a, "hook %s sets %.300s", acts[0].Hook, path)
+		r.addToTimeline(a, "%s sets %.300s", actor, path)
 	}
 }
 
-func (a *app) keepAct(act report.Act) {
-	a.acts = append(slices.DeleteFunc(a.acts, act.HasSameTarget), act)
-	a.acts = a.acts[max(0, len(a.acts)-maxKeptActs):]
+func (r *Runtime) logAct(ctx context.Context, a *app, actor string, act report.Act) {
+	r.Log.InfoContext(journal.Skip(ctx), "change", "application", a.name, "by", actor, "action", string(act.Verb), "target", act.Target)
 }
 
-// plannedRestarts has the workloads of an apply that restart once they are written.
-type plannedRestarts struct{ refs sync.Map }
-
-func (p *plannedRestarts) add(objects []*plan.Object) {
-	for _, o := range objects {
-		if o.RestartsPods() {
-			p.refs.Store(o.Ref, true)
-		}
+// keepAct stores an act for the verdict of a guest.
+func (r *Runtime) keepAct(a *app, act report.Act) {
+	if !r.Guest {
+		return
 	}
-}
-
-// newRestartReporter returns an observer of writes that reports each restart once.
-func (r *Runtime) newRestartReporter(ctx context.Context, a *app, planned *plannedRestarts) func(cluster.Write) {
-	return func(w cluster.Write) {
-		if _, restarts := planned.refs.LoadAndDelete(w.Ref); restarts {
-			r.reportActs(ctx, a, []report.Act{{Verb: report.ActRestarted, Target: w.Ref.Brief()}})
-		}
-	}
+	r.set(func() {
+		a.acts = append(slices.DeleteFunc(a.acts, act.Replaces), act)
+		a.acts = a.acts[max(0, len(a.acts)-maxKeptActs):]
+	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -87,13 +88,19 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 // apply upgrades the release if necessary, and records the applied version and settings.
 func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) error {
 	v := r.view(a)
-	restarts := &plannedRestarts{}
-	ctx, end := r.recordWrites(ctx, a, v.chain, r.newRestartReporter(ctx, a, restarts))
+	acts := r.newApplyReporter(a)
+	observe := acts.observe
+	if !loaded.HasTemplates() {
+		observe = acts.observeUninstall
+	}
+	ctx, end := r.recordWrites(ctx, a, v.chain, func(w cluster.Write) { observe(ctx, w) })
 	defer end()
 	settings := loaded.Settings()
 	if !loaded.HasTemplates() {
 		// An earlier version may have had templates, so a release may exist.
-		if err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil); err != nil {
+		err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil)
+		acts.end()
+		if err != nil {
 			return withReason(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
 		}
 		r.awaitAfterHelm(a, v.isChanged())
@@ -104,7 +111,8 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 	if err != nil {
 		return err
 	}
-	outcome, result, err := r.upgrade(ctx, a, v, saved, restarts)
+	outcome, result, err := r.upgrade(ctx, a, v, saved, acts)
+	acts.end()
 	if err != nil {
 		return err
 	}
@@ -125,7 +133,7 @@ func (r *Runtime) awaitAfterHelm(a *app, isChanged bool) {
 
 // upgrade calls Releases.Upgrade. It also returns the rendering that the release has now.
 func (r *Runtime) upgrade(
-	ctx context.Context, a *app, v view, hookValues []byte, restarts *plannedRestarts,
+	ctx context.Context, a *app, v view, hookValues []byte, acts *applyReporter,
 ) (release.Outcome, *render.Result, error) {
 	results := map[release.Mode]*render.Result{}
 	var unknownAPIs []string
@@ -137,7 +145,7 @@ func (r *Runtime) upgrade(
 		IsChanged:    v.isChanged(),
 		Maintenance:  v.desired.Maintenance,
 		Progress:     r.newProgressReporter(a),
-		Begun:        r.newStartReporter(ctx, a, restarts),
+		Begun:        r.newStartReporter(ctx, acts),
 		HookValues:   hookValues,
 		UID:          v.desired.UID,
 		IsUnattended: v.isUnattended(),

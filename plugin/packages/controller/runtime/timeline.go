@@ -56,8 +56,8 @@ func (r *Runtime) runObserved(
 	if early {
 		r.Lines.Scrub(a.name, doing.Since, ran.Result.Masker.Scrubber(ran.Result.Secrets...))
 	}
-	r.reportActs(ctx, a, recording.DescribeWrites(ran.Result, c.writes))
-	r.reportActs(ctx, a, ran.ValueActs)
+	r.reportHookActs(ctx, a, recording.DescribeWrites(ran.Result, c.writes))
+	r.reportHookActs(ctx, a, ran.ValueActs)
 	if err != nil && ctx.Err() != nil {
 		r.addToTimeline(a, "hook %s was stopped: %v", id, context.Cause(ctx))
 		return ran, err
@@ -89,30 +89,15 @@ func describeEvents(call hook.Pending) string {
 	return joinFirst(": ", all)
 }
 
-// newStartReporter returns the function that shows the start of an apply with its changed objects.
-func (r *Runtime) newStartReporter(
-	ctx context.Context, a *app, restarts *plannedRestarts,
-) func(int, time.Time, []*plan.Object) {
-	return func(revision int, deadline time.Time, objects []*plan.Object) {
-		restarts.add(objects)
+// newStartReporter returns the function that shows the start of an apply.
+func (r *Runtime) newStartReporter(ctx context.Context, acts *applyReporter) func(int, time.Time, *plan.Plan) {
+	return func(revision int, deadline time.Time, p *plan.Plan) {
 		queue.SetActivity(ctx, report.Activity{
 			What:  fmt.Sprintf("the apply of revision %d", revision),
 			Since: r.Clock.Now(),
 			Until: deadline,
 		})
-		var changes []string
-		for _, o := range objects {
-			var fields []string
-			for _, d := range o.Differences {
-				fields = append(fields, d.Path)
-			}
-			if o.Op != plan.OpNone {
-				changes = append(changes, fmt.Sprintf("%s %s%s", o.Op, o.Ref.Brief(), joinFirst(": ", fields)))
-			}
-		}
-		for _, change := range shortenList(changes, maxListed) {
-			r.addToTimeline(a, "revision %d: %s", revision, r.scrub(a, change))
-		}
+		acts.begin(ctx, revision, p)
 	}
 }
 

@@ -5,29 +5,27 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// rankActs sorts the acts of a save for a screen that only shows the first few. Each save resets the values,
-// so hooks repeat most acts of the previous one. Those come last.
-func rankActs(acts, previous []report.Act, isReady bool) []report.Act {
-	ranked := slices.Clone(acts)
-	for _, old := range previous {
-		setsAgain := func(a report.Act) bool { return a.Verb == report.ActSet && a.Target == old.Target }
-		if isReady && old.Verb == report.ActSet && !slices.ContainsFunc(acts, setsAgain) {
-			ranked = append(ranked, report.Act{Hook: old.Hook, Verb: report.ActDropped, Target: old.Target})
+// compareActs relates the acts of a save to those of the previous one. Each save resets the values, so hooks
+// set most of them again. It also sorts the acts of the apply, whose writes run in parallel.
+func compareActs(acts, previous []report.Act, isReady bool) []report.Act {
+	isSet := func(a report.Act) bool { return a.Verb == report.ActSet }
+	isOfHook := func(a report.Act) bool { return a.Hook != "" }
+	oldValues := slice.Filter(previous, isSet)
+	ofHooks := slice.Filter(acts, isOfHook)
+	for i, act := range ofHooks {
+		isSame := func(old report.Act) bool { return act.Replaces(old) && act.Content == old.Content }
+		ofHooks[i].IsRepeated = slices.ContainsFunc(oldValues, isSame)
+	}
+	for _, old := range oldValues {
+		setsAgain := func(a report.Act) bool { return isSet(a) && a.Target == old.Target }
+		if isReady && !slices.ContainsFunc(ofHooks, setsAgain) {
+			ofHooks = append(ofHooks, report.Act{Hook: old.Hook, Verb: report.ActDropped, Target: old.Target})
 		}
 	}
-	rank := func(a report.Act) int {
-		switch {
-		case a.Verb == report.ActDeleted:
-			return 0
-		case a.Verb == report.ActRestarted:
-			return 1
-		case !slices.Contains(previous, a):
-			return 2
-		}
-		return 3
-	}
-	slices.SortStableFunc(ranked, func(a, b report.Act) int { return cmp.Compare(rank(a), rank(b)) })
-	return ranked
+	ofApply := slice.Reject(acts, isOfHook)
+	slices.SortStableFunc(ofApply, func(a, b report.Act) int { return cmp.Compare(a.Target, b.Target) })
+	return append(ofApply, ofHooks...)
 }

@@ -3,6 +3,7 @@
 // # Flow
 //
 //	debug.Client, Pods ──Observer──► overview.Explain, hook states ──judge──► report.SaveResult
+//	the acts of the runtime ──compareActs──► report.SaveResult.Acts
 //	log lines, report.Save ──Transcript──► the lines and verdicts to print off a terminal
 //
 // # Invariants

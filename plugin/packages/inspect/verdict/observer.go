@@ -63,7 +63,7 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 	f.explanation = overview.Explain(f.overview, "")
 	v := o.awaitWorkloads(judge(f))
 	if v.Step != stepLoad { // until then, the acts are those of an earlier save
-		v.Acts = rankActs(o.Acts(o.Name), o.PreviousActs, v.IsReady)
+		v.Acts = compareActs(o.Acts(o.Name), o.PreviousActs, v.IsReady)
 	}
 	if v.Step == stepApply && v.Cause != "" {
 		v.Files = o.findFiles(ctx, v, app.Status.Tracking)

@@ -1,0 +1,137 @@
+package runtime
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// applyReporter passes the acts of one apply to the timeline, the log and the verdict. It reports a change
+// when the API server has accepted it, so a failed apply shows only the part that it has made.
+type applyReporter struct {
+	runtime *Runtime
+	app     *app
+
+	mu      sync.Mutex
+	planned plannedActs
+	// subject begins the lines of the timeline, such as "revision 2".
+	subject string
+	// counts has the number of writes for each operation. The timeline lists the first ones of each.
+	counts map[report.ActVerb]int
+}
+
+func (r *Runtime) newApplyReporter(a *app) *applyReporter {
+	return &applyReporter{runtime: r, app: a, subject: "uninstall", counts: map[report.ActVerb]int{}}
+}
+
+// begin takes the plan of a revision.
+func (p *applyReporter) begin(ctx context.Context, revision int, planned *plan.Plan) {
+	masker := p.runtime.newMasker(p.runtime.view(p.app))
+	shown, err := p.runtime.maskPlan(p.app, planned)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.subject = fmt.Sprintf("revision %d", revision)
+	var immediate []report.Act
+	p.planned, immediate = planActs(planned, shown, masker)
+	if err != nil {
+		failure := plan.Warning(plan.TypeApplication, "the changes can't be shown: %s", masker.Scrub(err.Error()))
+		immediate = append(immediate, describeFinding(failure))
+	}
+	p.report(ctx, immediate)
+}
+
+// maskPlan returns nil except for a guest, since only its verdict shows values.
+func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
+	if !r.Guest {
+		return nil, nil
+	}
+	masker := r.newMasker(r.view(a))
+	r.set(func() {
+		a.appliedSecrets = a.appliedSecrets.With(masker.Secrets)
+		masker.Secrets = a.appliedSecrets
+	})
+	return debug.MaskPlan(p, debug.Hide{Masker: masker})
+}
+
+// observe reports a write, if the plan has it.
+func (p *applyReporter) observe(ctx context.Context, w cluster.Write) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report(ctx, p.planned.take(w))
+}
+
+// observeUninstall reports a deletion of an uninstall, which announces no plan.
+func (p *applyReporter) observeUninstall(ctx context.Context, w cluster.Write) {
+	if !w.IsDeletion || strings.HasPrefix(w.Ref.Name, helm.SecretPrefix) {
+		return
+	}
+	masker := p.runtime.newMasker(p.runtime.view(p.app))
+	deleted := &planreport.Object{
+		APIVersion: strings.TrimPrefix(w.Ref.Group+"/", "/"),
+		Kind:       w.Ref.Kind,
+		Namespace:  w.Ref.Namespace,
+		Name:       masker.Scrub(w.Ref.Name),
+		Op:         plan.OpDelete,
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report(ctx, []report.Act{{Verb: report.ActVerb(plan.OpDelete), Target: masker.Scrub(w.Ref.Brief()), Object: deleted}})
+}
+
+// report needs the lock.
+func (p *applyReporter) report(ctx context.Context, acts []report.Act) {
+	for _, act := range acts {
+		p.runtime.keepAct(p.app, act)
+		switch act.Verb {
+		case report.ActRestarted:
+			p.runtime.logAct(ctx, p.app, "the apply", act)
+			p.runtime.addToTimeline(p.app, "the apply %s %s", act.Verb, act.Target)
+		case report.ActFound:
+			p.listFinding(act)
+		default:
+			p.listWrite(act)
+		}
+	}
+}
+
+// listFinding skips restarts, which have an act of their own, and the remarks that the log has as warnings.
+func (p *applyReporter) listFinding(act report.Act) {
+	f := act.Finding
+	switch {
+	case f.IsPlainRestart, !f.IsEffect && f.IsMistake():
+	case f.Weight() == plan.SeverityWarning:
+		p.runtime.addToTimeline(p.app, "%s: warning: %s", p.subject, act.Target)
+	default:
+		p.runtime.addToTimeline(p.app, "%s: note: %s", p.subject, act.Target)
+	}
+}
+
+func (p *applyReporter) listWrite(act report.Act) {
+	p.counts[act.Verb]++
+	if p.counts[act.Verb] <= maxListed {
+		change := strings.TrimSuffix(act.Target+": "+act.Content, ": ")
+		p.runtime.addToTimeline(p.app, "%s: %s %s", p.subject, act.Verb, change)
+	}
+}
+
+// end counts the writes that the timeline hasn't listed.
+func (p *applyReporter) end() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	unlisted := 0
+	for _, count := range p.counts {
+		unlisted += max(0, count-maxListed)
+	}
+	if unlisted > 0 {
+		p.runtime.addToTimeline(p.app, "%s: %s", p.subject, wording.Count(unlisted, "more change"))
+	}
+}
