@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
@@ -32,7 +34,7 @@ func TestDevScreen(t *testing.T) {
 	printertest.GoldenOnTerminals(t, "package-dev", func(o printers.Options) error {
 		save := newFailedSave()
 		save.Time = o.Now.Add(-2 * time.Second)
-		fmt.Fprintln(o.Out, strings.Join(DevScreen(save, o, 24, true), "\n"))
+		fmt.Fprintln(o.Out, strings.Join(DevScreen(save, o, DevView{Rows: 24, HasKeys: true}), "\n"))
 		return Verdict(save, o)
 	})
 }
@@ -41,14 +43,18 @@ func TestDevScreenFitsAndKeepsTheFailure(t *testing.T) {
 	save := newFailedSave()
 	save.Hooks = append(slices.Repeat(save.Hooks[:1], 30), save.Hooks...)
 	save.Log = []string{strings.Repeat("a long line ", 20)}
+	save.Acts = newAppliedActs()
 	for rows := 1; rows < 50; rows++ {
-		lines := DevScreen(save, printers.Options{Terminal: true, Columns: 60}, rows, true)
+		lines := DevScreen(save, printers.Options{Terminal: true, Columns: 60}, DevView{Rows: rows, HasKeys: true})
 		assert.LessOrEqual(t, len(lines), rows)
 		for _, line := range lines {
 			assert.LessOrEqual(t, ansi.StringWidth(line), 60)
 		}
-		if rows >= 20 {
+		if rows >= 30 {
 			assert.Regexp(t, `(?s)retry in 12s.*KeyError`, strings.Join(lines, "\n"))
+		}
+		if rows >= 20 {
+			assert.Regexp(t, `(?s)KeyError.*! Service.*- PersistentVolumeClaim`, strings.Join(lines, "\n"))
 		}
 	}
 }
@@ -62,19 +68,62 @@ func TestOnlyJSONLinesOfHooksBecomeText(t *testing.T) {
 	assert.Equal(t, "INFO  hooks/a: WARN slow\npod/app: "+line+"\n   hooks/a| WARN slow\n", out.String())
 }
 
-func TestReadySaveShowsItsFirstActs(t *testing.T) {
+func newWriteAct(op plan.Op, kind, name string, before, after map[string]any) report.Act {
+	written := planreport.Object{APIVersion: "v1", Kind: kind, Namespace: "sandbox", Name: name, Op: op, Before: before, After: after}
+	return report.Act{Verb: report.ActVerb(op), Object: &written}
+}
+
+func newData(value any) map[string]any { return map[string]any{"data": value} }
+
+func newAppliedActs() []report.Act {
+	warning := &plan.Finding{
+		IsEffect: true,
+		Severity: plan.SeverityWarning,
+		Object:   plan.EffectObject{Kind: "Service", Namespace: "sandbox", Name: "web"},
+		Message:  "Service sandbox/web has lost its Pods",
+	}
+	return []report.Act{
+		newWriteAct(plan.OpCreate, "ConfigMap", "new", nil, newData(map[string]any{"a": "b"})),
+		newWriteAct(plan.OpUpdate, "ConfigMap", "small", newData("web"), newData("\x1b[2Jwbe")),
+		newWriteAct(plan.OpDelete, "PersistentVolumeClaim", "data", newData("1Gi"), nil),
+		{Verb: report.ActFound, Finding: warning},
+	}
+}
+
+func TestReadySaveShowsItsActs(t *testing.T) {
 	printertest.GoldenOnTerminals(t, "package-dev-acts", func(o printers.Options) error {
 		save := report.Save{Instance: "sandbox.test", Number: 5, Time: o.Now, SaveResult: report.SaveResult{IsReady: true}}
+		save.Acts = []report.Act{{Hook: "hooks/size", Verb: report.ActSet, Target: "size", Content: "1 → 0", IsRepeated: true}}
 		assert.NoError(t, Verdict(save, o))
-		save.Acts = []report.Act{
-			{Hook: "hooks/token", Verb: report.ActDeleted, Target: "Secret sandbox/\x1b[2Jold"},
-			{Verb: report.ActRestarted, Target: "Deployment sandbox/web"},
-			{Hook: "hooks/state", Verb: report.ActWrote, Target: "ConfigMap sandbox/state", Content: strings.Repeat("data.a=1, ", 20)},
-		}
-		for i := range 5 {
-			save.Acts = append(save.Acts, report.Act{Hook: "hooks/size", Verb: report.ActSet, Target: fmt.Sprint("size", i), Content: "1 → 0"})
-		}
-		_, err := fmt.Fprintln(o.Out, strings.Join(DevScreen(save, o, 24, true), "\n"))
+		save.Acts = append(save.Acts,
+			report.Act{Hook: "hooks/token", Verb: report.ActDeleted, Target: "Secret sandbox/\x1b[2Jold"},
+			report.Act{Hook: "hooks/state", Verb: report.ActWrote, Target: "ConfigMap sandbox/state", Content: strings.Repeat("data.a=1, ", 20)},
+		)
+		assert.NoError(t, Verdict(save, o))
+		save.Acts = append(save.Acts, newAppliedActs()...)
+		_, err := fmt.Fprintln(o.Out, strings.Join(DevScreen(save, o, DevView{Rows: 24, HasKeys: true}), "\n"))
 		return err
 	})
+}
+
+func TestLargeChangeHidesNoOtherChange(t *testing.T) {
+	before := map[string]any{}
+	after := map[string]any{}
+	save := report.Save{SaveResult: report.SaveResult{IsReady: true}}
+	for i := range 100 {
+		key := fmt.Sprint("key", i)
+		before[key] = "old"
+		after[key] = "new"
+		save.Acts = append(save.Acts, newWriteAct(plan.OpCreate, "Secret", key, nil, newData(nil)))
+	}
+	save.Acts = append(save.Acts, newWriteAct(plan.OpUpdate, "ConfigMap", "large", newData(before), newData(after)))
+	save.Acts = append(save.Acts, newAppliedActs()...)
+	var all strings.Builder
+	o := printers.Options{Out: &all, Terminal: true, Columns: 80}
+	screen := DevScreen(save, o, DevView{Rows: 23, HasKeys: true})
+	assert.Len(t, screen, 23)
+	assert.Regexp(t, `(?s)! Service.*- PersistentVolumeClaim.*/large.*/small.*wbe.*more lines \(d prints`, strings.Join(screen, "\n"))
+
+	assert.NoError(t, Acts(save, o))
+	assert.Equal(t, 200, strings.Count(all.String(), "/key")+strings.Count(all.String(), "data.key"))
 }

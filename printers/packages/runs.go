@@ -78,18 +78,64 @@ func (p *printer) describeInput(r *report.Replay) {
 	case r.HasSecrets:
 		p.Note("secrets have their present values, which may differ from those of that run")
 	}
-	if len(r.StandIns) > 0 {
-		p.Note(printers.CleanCell("placeholders replace these secrets: " + strings.Join(r.StandIns, ", ")))
-	}
-	if len(r.StandIns) > 0 && !r.HasSecrets {
-		p.Note("--show-secrets gives the hook the real values")
+	if !r.IsDebugged { // the user has read them before the debugger started
+		for _, note := range DescribeStandIns(r.StandIns, r.HasSecrets) {
+			p.Note(printers.CleanCell(note))
+		}
 	}
 	if len(r.Given) > 0 {
 		p.Note(printers.CleanCell("from --values: " + strings.Join(r.Given, ", ")))
 	}
 }
 
+// DescribeStandIns returns the notes about the secrets that a hook doesn't get. It doesn't escape them.
+func DescribeStandIns(paths []string, showsSecrets bool) []string {
+	if len(paths) == 0 {
+		return nil
+	}
+	notes := []string{"stand-ins replace these secrets: " + strings.Join(paths, ", ")}
+	if !showsSecrets {
+		notes = append(notes, "--show-secrets gives the hook the real values")
+	}
+	return notes
+}
+
+// compareWrites leaves the outcome of a run open, because the debugger hides it. Only the files of the hook are known.
+func (p *printer) compareWrites(r *report.Replay) error {
+	toWrites := func(result report.RunResult) (map[string]any, error) {
+		writes, err := toComparable(report.RunResult{Values: result.Values, Operations: result.Operations})
+		delete(writes, "exitCode")
+		return writes, err
+	}
+	recorded, err := toWrites(r.Recorded.Result)
+	if err != nil {
+		return err
+	}
+	replayed, err := toWrites(r.Replayed)
+	if err != nil {
+		return err
+	}
+	switch {
+	case !r.Recorded.IsPresent && !object.Equal(recorded, replayed):
+		err = p.bodies("@@ - recorded, + replayed @@", recorded, replayed)
+	case len(replayed) > 0:
+		err = p.yamlPart("The hook wrote", replayed)
+	}
+	p.Part()
+	p.Text(fmt.Sprintf("The debugger exited with %d. That doesn't show whether the hook has succeeded.", r.Replayed.ExitCode))
+	if r.Replayed.ExitCode == 0 && r.Cause != nil { // its files are invalid, or it has panicked
+		p.Text(printers.Paint(p.Paint.Bad, "Failed: "), printers.CleanParagraph(r.Cause.String(), "  "))
+	}
+	if r.RecordedCause != nil {
+		p.Text("The recorded run failed: ", printers.CleanParagraph(r.RecordedCause.String(), "  "))
+	}
+	return err
+}
+
 func (p *printer) compareResults(r *report.Replay) error {
+	if r.HasDebuggerExitCode {
+		return p.compareWrites(r)
+	}
 	before := r.Recorded.Result
 	if r.IsDebugged && !r.Recorded.IsPresent {
 		p.Note("the output isn't compared")

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 const debugHelp = `--debug gives the hook your terminal, without a time limit. So breakpoint() in Python stops
@@ -19,8 +20,8 @@ in pdb. --debug=COMMAND starts the hook through a program, in the hook's directo
 
   --debug='bash -x'   --debug='python3 -m pdb'   --debug='dlv exec'
 
-The exit code of that program counts as the hook's. The hook writes to standard error,
-and its output isn't masked.`
+The command fails if that program fails. A debugger may exit with 0 although the hook has
+failed. The hook writes to standard error, and its output isn't masked.`
 
 // The values of --debug that aren't commands.
 const (
@@ -37,7 +38,7 @@ func (o *hookOptions) addDebugFlag(cmd *cobra.Command) {
 }
 
 // newRunner returns a runner for hooks on the author's machine.
-func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader) (*hook.Runner, error) {
+func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader, showsSecrets bool) (*hook.Runner, error) {
 	runner := &hook.Runner{
 		Instance:     l.Instance,
 		Namespaces:   l.Namespaces,
@@ -57,7 +58,7 @@ func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader) (*hook.Runner, erro
 	runner.Debugger = &hook.Debugger{
 		Console:  process.Console{In: in, Out: env.ErrOut},
 		Env:      listTerminalVariables(env),
-		Announce: func(q hook.Request) { announceDebugging(env, q) },
+		Announce: func(q hook.Request) { announceDebugging(env, q, runner.Debugger, showsSecrets) },
 	}
 	if o.debug != debugOn {
 		runner.Debugger.Command = strings.TrimSpace(o.debug)
@@ -65,12 +66,18 @@ func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader) (*hook.Runner, erro
 	return runner, nil
 }
 
-func announceDebugging(env *cli.Env, q hook.Request) {
+func announceDebugging(env *cli.Env, q hook.Request, d *hook.Debugger, showsSecrets bool) {
 	name := q.Hook.ID
 	if len(q.Triggers) > 0 {
 		name += " (" + hook.Doing(q.Triggers) + ")"
 	}
 	env.Note("Debugging %s. Its changes aren't applied.", name)
+	for _, note := range packageprinters.DescribeStandIns(q.StandIns, showsSecrets) {
+		env.Note("note: %s", note)
+	}
+	if d.HidesExitCode() {
+		env.Note("note: the exit code will be the debugger's, and won't show whether the hook has succeeded")
+	}
 }
 
 func listTerminalVariables(env *cli.Env) []string {

@@ -4,13 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/gobuild"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // listGoPrograms returns the Go programs of a source tree, even if the package has mistakes.
@@ -32,7 +38,7 @@ func buildGoPrograms(
 ) (warnings []string, err error) {
 	for _, p := range programs {
 		if p.File == "" {
-			warnings = append(warnings, p.Dir+" isn't built: if it has hooks, compile it into hooks/ once")
+			warnings = append(warnings, describeUnknownProgram(p))
 			continue
 		}
 		err := builder.Build(ctx, p, packageCopy)
@@ -56,11 +62,82 @@ func buildGoPrograms(
 }
 
 // noteOutdated prints a note for each program that is older than its sources.
-func noteOutdated(env *cli.Env, p *source.Package) {
-	if p.Origin.Directory == "" {
-		return // the files of an image have the time of their extraction
-	}
-	for _, f := range lint.FindOutdated(p.Bundle) {
+func noteOutdated(env *cli.Env, programs []bundle.GoProgram) {
+	isOutdated := func(p bundle.GoProgram) bool { return p.IsOutdated }
+	for _, f := range lint.DescribeUnbuilt(slice.Filter(programs, isOutdated), report.Note) {
 		env.Note("note: %s: %s", f.File, f.Text)
 	}
+}
+
+// findGoPrograms returns the Go programs that have one of the hooks, or all programs if ids is empty.
+// Only a source tree has any.
+func (o *packageOptions) findGoPrograms(env *cli.Env, ids []string) ([]bundle.GoProgram, error) {
+	if !source.IsDirectory(o.bundle) || !hasPackageOrModule(o.bundle) {
+		return nil, nil
+	}
+	programs, err := listGoPrograms(env, o.bundle)
+	if err != nil || len(ids) == 0 {
+		return programs, err
+	}
+	return slice.Filter(programs, func(p bundle.GoProgram) bool {
+		return slices.ContainsFunc(ids, func(id string) bool { return strings.HasPrefix(id+":", p.File+":") })
+	}), nil
+}
+
+// builtCopy is a temporary copy of a package with new programs. The zero value is no copy.
+type builtCopy struct {
+	dir string
+	// warnings name the programs that aren't built.
+	warnings []string
+}
+
+func (c builtCopy) remove(env *cli.Env) {
+	if err := os.RemoveAll(c.dir); err != nil {
+		env.Warn(err.Error())
+	}
+}
+
+// selectBuiltCopy builds programs outside the package, and selects the copy that has them. Remove the copy
+// also after an error.
+func (o *packageOptions) selectBuiltCopy(ctx context.Context, env *cli.Env, programs []bundle.GoProgram) (c builtCopy, err error) {
+	if len(programs) == 0 {
+		return c, nil
+	}
+	c.dir, err = os.MkdirTemp("", "tazuna-hooks-")
+	if err != nil {
+		return c, err
+	}
+	builder := gobuild.Builder{Sources: o.bundle, Cache: filepath.Join(c.dir, "go"), Env: env.Environ()}
+	o.bundle = filepath.Join(c.dir, "package")
+	if err := edits.Copy(builder.Sources, o.bundle); err != nil {
+		return c, err
+	}
+	env.Note("Building the Go hooks.")
+	c.warnings, err = buildGoPrograms(ctx, builder, programs, o.bundle)
+	return c, err
+}
+
+// buildMissing selects a copy of the package if the Go program of a hook is missing. Without that
+// program, the command would pass although the hook hasn't run.
+func (o *hooksRunOptions) buildMissing(ctx context.Context, env *cli.Env, ids []string) (builtCopy, error) {
+	programs, err := o.of.findGoPrograms(env, ids)
+	if err != nil {
+		return builtCopy{}, err
+	}
+	noteOutdated(env, programs)
+	for _, p := range programs {
+		if p.File == "" {
+			env.Note("note: %s", describeUnknownProgram(p))
+		}
+	}
+	missing := slice.Filter(programs, func(p bundle.GoProgram) bool { return p.IsMissing })
+	built, err := o.of.selectBuiltCopy(ctx, env, missing)
+	if err == nil && len(built.warnings) > 0 {
+		err = errors.New(strings.Join(built.warnings, "\n") + ": install Go, or compile them on another machine")
+	}
+	return built, err
+}
+
+func describeUnknownProgram(p bundle.GoProgram) string {
+	return p.Dir + " isn't built: if it has hooks, compile it into hooks/ once"
 }

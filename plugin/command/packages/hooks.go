@@ -211,7 +211,8 @@ cluster, but the hooks do run on this machine.
 
 By default, all hooks run in the same order as in a cluster: synchronization, onStartup,
 beforeHelm, afterHelm, then the readiness check. If a hook fails or panics, the command
-stops with exit code 1.
+stops with exit code 1. If the program of Go hooks is missing, the command builds it outside
+the package, and fails if it can't.
 
 HOOK is a file such as hooks/backup, or the ID of one hook in it (FILE:NAME:INDEX, see
 "packages hooks list"). --binding selects a stage (also beforeDeleteHelm, afterDeleteHelm),
@@ -257,12 +258,20 @@ func (o *hooksRunOptions) run(ctx context.Context, env *cli.Env, ids []string) e
 	if err != nil {
 		return err
 	}
+	built, err := o.buildMissing(ctx, env, ids)
+	defer built.remove(env)
+	if err != nil {
+		return err
+	}
+	return o.runHooks(ctx, env, ids, events)
+}
+
+func (o *hooksRunOptions) runHooks(ctx context.Context, env *cli.Env, ids []string, events []offline.Event) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
 	}
 	defer closePackage(env, p)
-	noteOutdated(env, p)
 	prepared, err := o.in.prepare(ctx, env, p)
 	if err != nil {
 		return err
@@ -359,7 +368,7 @@ func (o *hooksRunOptions) trial(
 	if err != nil {
 		return nil, err
 	}
-	runner, err := o.hooks.newRunner(env, l)
+	runner, err := o.hooks.newRunner(env, l, o.in.showSecrets)
 	if err != nil {
 		return nil, err
 	}

@@ -119,6 +119,9 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 	if err != nil {
 		return nil, fmt.Errorf("read the lint configuration: %w", err)
 	}
+	if o.sources != "" { // dev lints a copy
+		p.HasFileTimes = false
+	}
 	result, err := lint.Inspect(ctx, p.Bundle, lint.Inspection{
 		Dir:            p.Dir,
 		Findings:       findings,
@@ -129,7 +132,6 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 		Config:         config,
 		ConfigFindings: configFindings,
 		Placeholders:   o.sources == "",
-		HasFileTimes:   o.sources == "" && p.Origin.Directory != "",
 	})
 	if err != nil {
 		return nil, err

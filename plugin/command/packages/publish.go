@@ -153,7 +153,7 @@ func (o *publishOptions) build(
 	if err := checkBuilt(ctx, env, p.Bundle); err != nil {
 		return nil, err
 	}
-	noteOutdated(env, p)
+	noteOutdated(env, p.GoPrograms())
 	images, findings, err := pack.Build(p.FS, pack.Options{Version: version})
 	warnFindings(env, bundle.Warnings(findings))
 	if err != nil {

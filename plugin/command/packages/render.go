@@ -232,7 +232,7 @@ func askAboutApplication(env *cli.Env, arg string, query func(name string) error
 		return err
 	}
 	if _, none := errors.AsType[*remote.NoControllerError](err); none {
-		err = errors.New(`no controller is running. Start one with "packages controller"`)
+		err = errors.New(`no controller is running. Start one with "packages controller", or use "packages dev"`)
 	}
 	return fmt.Errorf("%q is a package directory: use --bundle %[1]s\nIf you meant an application with this name: %w", arg, err)
 }

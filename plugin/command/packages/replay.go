@@ -93,8 +93,8 @@ func (o *replayOptions) run(ctx context.Context, env *cli.Env, args []string) (e
 	if err := o.checkSources(ctx, env, args); err != nil {
 		return err
 	}
-	removeCopy, err := o.buildOutdated(ctx, env, run.Hook)
-	defer removeCopy()
+	built, err := o.buildOutdated(ctx, env, run.Hook)
+	defer built.remove(env)
 	if err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.Rec
 	if err != nil {
 		return nil, err
 	}
-	runner, err := o.hooks.newRunner(env, l)
+	runner, err := o.hooks.newRunner(env, l, o.ask.secrets)
 	if err != nil {
 		return nil, err
 	}

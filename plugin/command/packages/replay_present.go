@@ -27,7 +27,7 @@ func (o *replayOptions) findPresentRun(ctx context.Context, env *cli.Env, args [
 	case len(hooks) == 0:
 		return report.RecordedRun{}, fmt.Errorf(`no hook of %s is loaded: Deckhouse skips a program that fails for "hook list"`, o.name)
 	case len(args) > 0:
-		hooks = slice.Filter(hooks, func(id string) bool { return id == args[0] })
+		hooks = slice.Filter(hooks, func(id string) bool { return id == args[0] || hook.TranslateDeckhouseID(id) == args[0] })
 	case len(hooks) > 1:
 		queues, err := o.client.Queues(ctx, o.name)
 		if err != nil {
@@ -39,7 +39,7 @@ func (o *replayOptions) findPresentRun(ctx context.Context, env *cli.Env, args [
 		return report.RecordedRun{}, fmt.Errorf("name one of these hooks after %s, since Deckhouse records no runs: %s",
 			o.name, wording.ListOrNone(instance.Hooks))
 	}
-	return report.RecordedRun{Hook: hooks[0], IsPresent: true}, nil
+	return report.RecordedRun{Hook: hook.TranslateDeckhouseID(hooks[0]), IsPresent: true}, nil
 }
 
 // hasFailedTask reports whether a failed task has a hook in its name or its error.

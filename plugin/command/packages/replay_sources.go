@@ -4,18 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/gobuild"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
@@ -76,45 +71,16 @@ func (o *replayOptions) listGivenFlags() (given shell.Command) {
 }
 
 // buildOutdated selects a copy of the package with a new program, if the Go program of a hook is missing or
-// older than its sources. Call removeCopy also after an error.
-func (o *replayOptions) buildOutdated(ctx context.Context, env *cli.Env, id string) (removeCopy func(), err error) {
-	removeCopy = func() {}
-	if !source.IsDirectory(o.of.bundle) {
-		return removeCopy, nil
-	}
-	programs, err := listGoPrograms(env, o.of.bundle)
+// older than its sources.
+func (o *replayOptions) buildOutdated(ctx context.Context, env *cli.Env, id string) (builtCopy, error) {
+	programs, err := o.of.findGoPrograms(env, []string{id})
 	if err != nil {
-		return removeCopy, err
+		return builtCopy{}, err
 	}
-	programs = slice.Filter(programs, func(p bundle.GoProgram) bool {
-		hasHook := strings.HasPrefix(id+":", p.File+":")
-		return hasHook && (p.IsMissing || p.IsOutdated)
-	})
-	if len(programs) == 0 {
-		return removeCopy, nil
-	}
-	dir, err := os.MkdirTemp("", "tazuna-replay-")
-	if err != nil {
-		return removeCopy, err
-	}
-	removeCopy = func() {
-		if err := os.RemoveAll(dir); err != nil {
-			env.Warn(err.Error())
-		}
-	}
-	return removeCopy, o.buildCopy(ctx, env, programs, dir)
-}
-
-func (o *replayOptions) buildCopy(ctx context.Context, env *cli.Env, programs []bundle.GoProgram, dir string) error {
-	builder := gobuild.Builder{Sources: o.of.bundle, Cache: filepath.Join(dir, "go"), Env: env.Environ()}
-	o.of.bundle = filepath.Join(dir, "package")
-	if err := edits.Copy(builder.Sources, o.of.bundle); err != nil {
-		return err
-	}
-	env.Note("Building the Go hooks.")
-	warnings, err := buildGoPrograms(ctx, builder, programs, o.of.bundle)
-	for _, warning := range warnings {
+	needsBuild := func(p bundle.GoProgram) bool { return p.IsMissing || p.IsOutdated }
+	built, err := o.of.selectBuiltCopy(ctx, env, slice.Filter(programs, needsBuild))
+	for _, warning := range built.warnings {
 		env.Warn(warning)
 	}
-	return err
+	return built, err
 }

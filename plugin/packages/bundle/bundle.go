@@ -41,6 +41,8 @@ type Bundle struct {
 	Changelog                    Changelog
 	// Renders reports whether the package has templates/ or Chart.yaml, and so can be rendered.
 	Renders bool
+	// HasFileTimes is false for a copy or an image, whose files don't show when the author saved them.
+	HasFileTimes bool
 }
 
 // File is a file of a bundle with its content.

@@ -35,7 +35,7 @@ type GoProgram struct {
 	IsMissing, IsOutdated bool
 }
 
-// GoPrograms lists the main packages below hooks/. Only the times of files in a source tree mean anything.
+// GoPrograms lists the main packages below hooks/. It alone decides whether a program is missing or outdated.
 func (b *Bundle) GoPrograms() []GoProgram {
 	files := b.findGoFiles()
 	var programs []GoProgram
@@ -50,20 +50,9 @@ func (b *Bundle) GoPrograms() []GoProgram {
 	for i, p := range programs {
 		isCompiled := slices.Contains(files.compiled, p.File)
 		programs[i].IsMissing = hasFile(p) && !isCompiled
-		programs[i].IsOutdated = isCompiled && files.hasNewerSource(p)
+		programs[i].IsOutdated = isCompiled && b.HasFileTimes && files.hasNewerSource(p)
 	}
 	return programs
-}
-
-// UncompiledHooks returns the directory of a Go program in hooks/, unless hooks/ also has a
-// compiled program. Otherwise it returns "".
-func (b *Bundle) UncompiledHooks() string {
-	for _, p := range b.GoPrograms() {
-		if p.IsMissing {
-			return p.Dir
-		}
-	}
-	return ""
 }
 
 type goFiles struct {

@@ -21,7 +21,7 @@ func TestOnlyImagesWithoutADigestGetAPlaceholder(t *testing.T) {
 	assert.Len(t, b.Digests, 1, "the original has no placeholders")
 }
 
-func TestUncompiledHooks(t *testing.T) {
+func TestProgramIsMissingUnlessCompiled(t *testing.T) {
 	source := &fstest.MapFile{Data: []byte("// A hook.\npackage main\n")}
 	script := &fstest.MapFile{Data: []byte("#!/bin/sh"), Mode: 0o755}
 	program := &fstest.MapFile{Data: []byte("\x7fELF"), Mode: 0o755}
@@ -37,7 +37,13 @@ func TestUncompiledHooks(t *testing.T) {
 		"a script as a result": {fstest.MapFS{"hooks/batch/main.go": source, "hooks/batchhooks": script}, ""},
 		"a library":            {fstest.MapFS{"hooks/lib/tool/main.go": source, "hooks/a/a.go": {Data: []byte("package a")}}, ""},
 	} {
-		assert.Equal(t, c.want, (&Bundle{FS: c.files}).UncompiledHooks(), name)
+		missing := ""
+		for _, p := range (&Bundle{FS: c.files}).GoPrograms() {
+			if p.IsMissing {
+				missing += p.Dir
+			}
+		}
+		assert.Equal(t, c.want, missing, name)
 	}
 }
 
@@ -60,6 +66,7 @@ func TestProgramIsOlderOnlyThanItsOwnSources(t *testing.T) {
 		files["hooks/a-tool/main.go"] = &fstest.MapFile{Data: []byte("package main")}
 		files[saved].ModTime = time.Unix(2, 0)
 		programs := []GoProgram{{Dir: "hooks/a-tool"}, {Dir: "hooks/batch", File: CompiledHooksFile, IsOutdated: want}}
-		assert.Equal(t, programs, (&Bundle{FS: files}).GoPrograms(), saved)
+		assert.Equal(t, programs, (&Bundle{FS: files, HasFileTimes: true}).GoPrograms(), saved)
+		assert.False(t, (&Bundle{FS: files}).GoPrograms()[1].IsOutdated, "the times in an image mean nothing")
 	}
 }

@@ -28,7 +28,7 @@ func FindDebugTool(h *Hook, env []string) (DebugTool, error) {
 	}
 	return DebugTool{
 		Command: "dlv exec",
-		Advice:  `In delve, type "break FILE:LINE" and "continue". "quit" returns, with delve's exit code in place of the hook's.`,
+		Advice:  `In delve, type "break FILE:LINE" and "continue". "quit" returns.`,
 	}, nil
 }
 
@@ -39,7 +39,7 @@ func findScriptTool(interpreter shell.Command) DebugTool {
 		case "python":
 			return DebugTool{
 				Command: interpreter.String() + " -m pdb",
-				Advice:  `In pdb, "n" runs a line, and "c" runs up to an exception. "q" returns, with pdb's exit code in place of the hook's.`,
+				Advice:  `In pdb, "n" runs a line, and "c" runs up to an exception. "q" returns.`,
 			}
 		case "bash", "sh", "dash", "ash", "ksh", "zsh":
 			return DebugTool{Command: interpreter.String() + " -x", Advice: "The shell prints each command after a +."}

@@ -3,6 +3,7 @@ package hook
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
 )
@@ -17,6 +18,15 @@ type Debugger struct {
 	Env []string
 	// Announce is called before each run.
 	Announce func(Request)
+}
+
+// HidesExitCode reports whether the exit code of a run is the debugger's own. A shell with -x is the hook itself.
+func (d *Debugger) HidesExitCode() bool {
+	if d == nil || d.Command == "" {
+		return false
+	}
+	interpreter, isTrace := strings.CutSuffix(d.Command, " -x")
+	return !isTrace || findScriptTool(strings.Fields(interpreter)).Command != d.Command
 }
 
 // attach returns the command as it runs under the debugger. A nil Debugger changes nothing.

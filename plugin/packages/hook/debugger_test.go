@@ -14,3 +14,12 @@ func TestDebuggerRemovesTheTimeLimit(t *testing.T) {
 	attached := d.attach(Request{}, process.Command{Path: "hook", TimeLimit: time.Minute})
 	assert.Equal(t, process.Command{Path: "hook", Console: &d.Console}, attached)
 }
+
+func TestOnlyAShellTraceHasTheExitCodeOfTheHook(t *testing.T) {
+	for command, isHidden := range map[string]bool{
+		"": false, "bash -x": false, "/usr/bin/env sh -eu -x": false,
+		"python3 -m pdb": true, "dlv exec": true, "gdb -x": true, "sh wrapper.sh": true,
+	} {
+		assert.Equal(t, isHidden, (&Debugger{Command: command}).HidesExitCode(), command)
+	}
+}

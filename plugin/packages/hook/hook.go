@@ -57,6 +57,20 @@ type Hook struct {
 // in Set.Ready.
 func (h *Hook) TellsReadiness() bool { return h.ready }
 
+// readySuffix follows the file in the ID of a readiness hook. Deckhouse has deckhouseReadySuffix there.
+const (
+	readySuffix          = ":ready"
+	deckhouseReadySuffix = "-readiness"
+)
+
+// TranslateDeckhouseID returns our ID for a hook that Deckhouse names. Only readiness hooks differ.
+func TranslateDeckhouseID(id string) string {
+	if file, isReadiness := strings.CutSuffix(id, deckhouseReadySuffix); isReadiness {
+		return file + readySuffix
+	}
+	return id
+}
+
 // Check is a program that validates the settings of an instance.
 type Check struct{ File, Path string }
 
@@ -102,8 +116,13 @@ func (s *Set) HasWatches() bool {
 }
 
 // Find returns the hook with the given ID, or nil if the set has no such hook.
-func (s *Set) Find(id string) *Hook {
-	for _, h := range s.Hooks {
+func (s *Set) Find(id string) *Hook { return findByID(s.Hooks, id) }
+
+// FindReady is Find for the readiness hooks.
+func (s *Set) FindReady(id string) *Hook { return findByID(s.Ready, id) }
+
+func findByID(hooks []*Hook, id string) *Hook {
+	for _, h := range hooks {
 		if h.ID == id {
 			return h
 		}

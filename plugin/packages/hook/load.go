@@ -243,7 +243,7 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 	r := batch.Readiness
 	if r != nil {
 		set.Ready = append(set.Ready, &Hook{
-			ID:     c.file + ":ready",
+			ID:     c.file + readySuffix,
 			Kind:   Batch,
 			File:   c.file,
 			Path:   c.path,

@@ -70,6 +70,8 @@ type Request struct {
 	Source Source
 	// Contexts, if set, are recorded binding contexts. They replace Triggers and Source.
 	Contexts []any
+	// StandIns are the paths at which the input has a stand-in for a secret. A Debugger announces them.
+	StandIns []string
 	// Secrets returns the secrets among settings or values. It may be nil.
 	Secrets func(values map[string]any) []any
 	// Output receives the lines of the hook while it runs. It may be nil.

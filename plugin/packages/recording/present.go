@@ -20,6 +20,16 @@ type Present struct {
 	Snapshots report.Snapshots
 }
 
+// findSnapshots returns the snapshots of a hook, also if they have Deckhouse's name for it.
+func (p Present) findSnapshots(id string) map[string]report.Snapshot {
+	for name, bindings := range p.Snapshots {
+		if name == id || hook.TranslateDeckhouseID(name) == id {
+			return bindings
+		}
+	}
+	return nil
+}
+
 // readValues returns the settings and values, with numbers of the types that they have in a controller.
 func (p Present) readValues() (settings, values map[string]any, err error) {
 	all, err := decodeAgain(map[string]any{"settings": p.Instance.Status.Settings, "values": p.Instance.Values})
@@ -42,7 +52,7 @@ func (r Replayer) ComposeRun(ctx context.Context, h *hook.Hook, p Present) (repo
 	q := hook.Request{
 		Hook:     h,
 		Triggers: chooseTrigger(h),
-		Source:   presentSource{hook: h, bindings: p.Snapshots[h.ID]},
+		Source:   presentSource{hook: h, bindings: p.findSnapshots(h.ID)},
 		Settings: settings,
 		Values:   values,
 		Secrets:  func(of map[string]any) []any { return append(r.Schemas.Secrets(of), mask.FindByName(of)...) },

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -38,6 +39,8 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 	if err != nil {
 		return nil, err
 	}
+	given := slices.Sorted(maps.Keys(report.Leaves(r.Values)))
+	q.StandIns = listRemainingStandIns(input.StandIns, given)
 	result, err := r.Runner.Run(ctx, q)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -50,11 +53,13 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 		})
 	}
 	replay := &report.Replay{
-		Recorded:   run,
-		Replayed:   Run{q, result, err, r.Schemas}.Record().Result,
-		Given:      slices.Sorted(maps.Keys(report.Leaves(r.Values))),
-		IsDebugged: r.Runner.Debugger != nil,
-		HasSecrets: r.Secrets != nil,
+		Recorded:            run,
+		Replayed:            Run{q, result, err, r.Schemas}.Record().Result,
+		StandIns:            q.StandIns,
+		Given:               given,
+		IsDebugged:          r.Runner.Debugger != nil,
+		HasDebuggerExitCode: r.Runner.Debugger.HidesExitCode(),
+		HasSecrets:          r.Secrets != nil,
 	}
 	if replay.Replayed.Error != "" {
 		replay.Cause = new(hooklog.FindCause(run.Hook, replay.Replayed))
@@ -62,13 +67,17 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 	if run.Result.Failure() != "" {
 		replay.RecordedCause = new(hooklog.FindCause(run.Hook, run.Result))
 	}
-	replay.StandIns = slice.Filter(input.StandIns, func(path string) bool {
+	return replay, nil
+}
+
+// listRemainingStandIns returns the paths of the stand-ins that no given value replaces.
+func listRemainingStandIns(standIns, givenPaths []string) []string {
+	return slice.Filter(standIns, func(path string) bool {
 		where, path, _ := strings.Cut(path, ".")
-		return where == "snapshots" || !slices.ContainsFunc(replay.Given, func(given string) bool {
+		return where == "snapshots" || !slices.ContainsFunc(givenPaths, func(given string) bool {
 			return strings.HasPrefix(given+".", path+".") || strings.HasPrefix(path, given+"[")
 		})
 	})
-	return replay, nil
 }
 
 // prepareInput returns the input of a replay, and the values in it that the recorded result hides.
@@ -89,10 +98,8 @@ func (r Replayer) prepareInput(run report.RecordedRun) (*report.RunInput, []any,
 
 // FindHook returns the hook of a run.
 func (r Replayer) FindHook(id string) (*hook.Hook, error) {
-	for _, h := range slices.Concat(r.Hooks.Hooks, r.Hooks.Ready) {
-		if h.ID == id {
-			return h, nil
-		}
+	if h := cmp.Or(r.Hooks.Find(id), r.Hooks.FindReady(id)); h != nil {
+		return h, nil
 	}
 	return nil, fmt.Errorf("the package has no hook %s: use --bundle to select the package's sources", id)
 }

@@ -20,7 +20,7 @@ type restorer struct {
 
 // restoreSecrets returns a copy of a run's input with the present secrets, and those secrets.
 func restoreSecrets(run report.RecordedRun, p Present) (*report.RunInput, []any) {
-	r := &restorer{standIns: run.Input.StandIns, bindings: p.Snapshots[run.Hook]}
+	r := &restorer{standIns: run.Input.StandIns, bindings: p.findSnapshots(run.Hook)}
 	in := &report.RunInput{Contexts: []any{}}
 	in.Settings = r.restoreMap(run.Input.Settings, p.Instance.Status.Settings, "settings")
 	in.Values = r.restoreMap(run.Input.Values, p.Instance.Values, "values")

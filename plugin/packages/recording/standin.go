@@ -32,6 +32,7 @@ func WithStandIns(
 	q.Contexts = in.Contexts
 	q.Settings = in.Settings
 	q.Values = in.Values
+	q.StandIns = in.StandIns
 	return q, nil
 }
 

@@ -71,6 +71,8 @@ type Replay struct {
 	Given    []string `json:"given"`
 	// IsDebugged means that the output went to the user. Replayed then has no output.
 	IsDebugged bool `json:"debugged,omitempty"`
+	// HasDebuggerExitCode means that the exit code in Replayed is the debugger's, and not the hook's.
+	HasDebuggerExitCode bool `json:"debuggerExitCode,omitempty"`
 	// Cause is set if the replayed run has failed.
 	Cause *HookCause `json:"cause,omitempty"`
 	// RecordedCause is set if the recorded run has failed.

@@ -40,8 +40,6 @@ type Inspection struct {
 	// Placeholders gives the unbuilt images of a source tree a digest. Don't set it before an
 	// installation.
 	Placeholders bool
-	// HasFileTimes is false for a copy or an image, whose files don't show when the author saved them.
-	HasFileTimes bool
 }
 
 // Inspect reads and renders a package, loads its hooks, and returns all findings, sorted. If a
@@ -49,12 +47,12 @@ type Inspection struct {
 // returns an error only if the context ends.
 func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Findings, error) {
 	i := &inspector{in: in, looked: &Package{
-		Files:           b.FS,
-		Instance:        in.Request.Instance.Name,
-		Kinds:           in.Request.Kinds,
-		Conversions:     b.Conversions,
-		UncompiledHooks: b.UncompiledHooks(),
-		Config:          in.Config,
+		Files:       b.FS,
+		Instance:    in.Request.Instance.Name,
+		Kinds:       in.Request.Kinds,
+		Conversions: b.Conversions,
+		GoPrograms:  b.GoPrograms(),
+		Config:      in.Config,
 	}}
 	i.ofFiles(in.Findings, "package")
 	if b.IsModule() {
@@ -64,9 +62,6 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 	if in.Placeholders {
 		i.looked.UnbuiltImages = b.UnbuiltImages()
 		b = b.WithPlaceholders()
-	}
-	if in.HasFileTimes {
-		i.looked.OutdatedHooks = FindOutdated(b)
 	}
 	i.looked.Images = b.Digests
 	i.render(ctx, b)

@@ -43,11 +43,9 @@ type Package struct {
 	FollowsNamespace map[object.Origin]bool
 	// UnbuiltImages maps the images with a placeholder digest to the directories of their sources.
 	UnbuiltImages map[string]string
-	// UncompiledHooks is a directory with Go hooks that aren't compiled, or "".
-	UncompiledHooks string
-	// OutdatedHooks is the result of FindOutdated.
-	OutdatedHooks []report.Finding
-	Config        Config
+	// GoPrograms are the main packages below hooks/.
+	GoPrograms []bundle.GoProgram
+	Config     Config
 }
 
 // rule is a lint rule. It sets either check or lines.

@@ -25,10 +25,7 @@ func unbuiltImages(p *Package, found func(report.Severity, string, string)) {
 
 // uncompiledHooks warns that lint couldn't check the hooks, and notes those that it has checked in an older program.
 func uncompiledHooks(p *Package, found func(report.Severity, string, string)) {
-	if p.UncompiledHooks != "" {
-		found(report.Warning, p.UncompiledHooks, uncompiledText(p.UncompiledHooks))
-	}
-	for _, f := range p.OutdatedHooks {
+	for _, f := range DescribeUnbuilt(p.GoPrograms, report.Warning) {
 		found(f.Severity, f.File, f.Text)
 	}
 }
@@ -37,25 +34,24 @@ func missingDigestText(name string) string {
 	return fmt.Sprintf("image %q has no digest: push the image, and add its digest to %s", name, bundle.DigestsFile)
 }
 
-func uncompiledText(dir string) string {
-	return "the Go hooks aren't compiled: run " + formatBuildCommand(dir, bundle.CompiledHooksFile)
-}
-
 func formatBuildCommand(dir, file string) string {
 	up := strings.Repeat("../", strings.Count(dir, "/"))
 	return fmt.Sprintf("CGO_ENABLED=0 GOOS=linux go build -C %s -o %s", dir, up+strings.TrimPrefix(file, "hooks/"))
 }
 
-// FindOutdated returns a note for each program of a source tree that is older than its sources.
-func FindOutdated(b *bundle.Bundle) []report.Finding {
-	var notes []report.Finding
-	for _, p := range b.GoPrograms() {
-		if p.IsOutdated {
-			text := "the program is older than its sources: run " + formatBuildCommand(p.Dir, p.File)
-			notes = append(notes, report.Finding{Severity: report.Note, Rule: unbuiltRule, File: p.File, Text: text})
+// DescribeUnbuilt returns a note for each outdated program, and a finding with the given severity for a missing one.
+func DescribeUnbuilt(programs []bundle.GoProgram, ifMissing report.Severity) []report.Finding {
+	var all []report.Finding
+	for _, p := range programs {
+		advice := ": run " + formatBuildCommand(p.Dir, p.File)
+		switch {
+		case p.IsMissing:
+			all = append(all, report.Finding{Severity: ifMissing, Rule: unbuiltRule, File: p.Dir, Text: "the Go hooks aren't compiled" + advice})
+		case p.IsOutdated:
+			all = append(all, report.Finding{Severity: report.Note, Rule: unbuiltRule, File: p.File, Text: "the program is older than its sources" + advice})
 		}
 	}
-	return notes
+	return all
 }
 
 // CheckBuilt finds the parts that a package lacks for publishing: digests of images and compiled
@@ -65,9 +61,10 @@ func CheckBuilt(ctx context.Context, b *bundle.Bundle, masker mask.Masker) []rep
 	add := func(severity report.Severity, file string, line int, text string) {
 		all = append(all, report.Finding{Severity: severity, Rule: unbuiltRule, File: file, Line: line, Text: text})
 	}
-	dir := b.UncompiledHooks()
-	if dir != "" {
-		add(report.Error, dir, 0, uncompiledText(dir))
+	for _, f := range DescribeUnbuilt(b.GoPrograms(), report.Error) {
+		if f.Severity == report.Error {
+			all = append(all, f)
+		}
 	}
 	unbuilt := b.UnbuiltImages()
 	reads := missingImageReads(b)

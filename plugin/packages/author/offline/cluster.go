@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -69,12 +70,7 @@ func (c *Cluster) Snapshot(ctx context.Context, id, name string) (snapshot.Snaps
 }
 
 func (c *Cluster) binding(id, name string) (*binding.Kubernetes, error) {
-	h := c.set.Find(id)
-	for _, ready := range c.set.Ready {
-		if ready.ID == id {
-			h = ready
-		}
-	}
+	h := cmp.Or(c.set.Find(id), c.set.FindReady(id))
 	if h == nil {
 		return nil, fmt.Errorf("there is no hook %q", id)
 	}

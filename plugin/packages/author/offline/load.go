@@ -70,7 +70,7 @@ type recording struct {
 
 func (r *recording) load(ctx context.Context, root *yamlio.Node) (*Cluster, error) {
 	r.Entries(root, "", func(key, value *yamlio.Node, id string) {
-		h := r.set.Find(id)
+		h := cmp.Or(r.set.Find(id), r.set.FindReady(hook.TranslateDeckhouseID(id)))
 		if h == nil {
 			r.Found(key, id, "the package has no such hook; it has %s", wording.ListOrNone(ids(r.set)))
 		} else if !yamlio.IsNull(value) {

@@ -108,6 +108,7 @@ func (o Opener) directory(dir string) (*Package, error) {
 		return nil, err
 	}
 	p.Origin = Origin{Directory: p.Dir}
+	p.HasFileTimes = true
 	return p.withWarnings(findings)
 }
 
@@ -117,6 +118,7 @@ func (o Opener) Inspect(dir string) (*Package, []yamlio.Finding, error) {
 	p, findings, err := o.open(dir)
 	if err == nil {
 		p.Origin = Origin{Directory: p.Dir}
+		p.HasFileTimes = true
 		p.Warnings = bundle.Warnings(findings)
 	}
 	return p, findings, err

@@ -79,7 +79,8 @@ func (e *NoControllerError) Error() string {
 			advice += "\n" + a.Advice
 		}
 	}
-	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\"%s",
+	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\", "+
+		"or run a package from its directory with \"packages dev\"%s",
 		strings.Join(reasons, "; "), advice)
 }
 

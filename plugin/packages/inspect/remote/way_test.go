@@ -27,7 +27,7 @@ func TestChoose(t *testing.T) {
 		"wanted":                                 {wanted: Deckhouse, here: map[Way]bool{Socket: true, Deckhouse: true}, want: Deckhouse, asked: []Way{Deckhouse}},
 		"the selected way is missing":            {wanted: Exec, here: map[Way]bool{Socket: true}, asked: []Way{Exec}, err: "not found by exec"},
 		"the selected way fails":                 {fails: Exec, here: map[Way]bool{Deckhouse: true}, asked: []Way{Socket, Exec}, err: "connection refused"},
-		"all ways fail and report their reasons": {asked: []Way{Socket, Exec, Deckhouse}, err: `no packages controller found (socket: not found by socket; exec: not found by exec; deckhouse: not found by deckhouse): start one with "packages controller"`},
+		"all ways fail and report their reasons": {asked: []Way{Socket, Exec, Deckhouse}, err: `no packages controller found (socket: not found by socket; exec: not found by exec; deckhouse: not found by deckhouse): start one with "packages controller", or run a package from its directory with "packages dev"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var asked []Way

@@ -8,14 +8,33 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-func TestRepeatedActsComeLast(t *testing.T) {
-	set := func(path, value string) report.Act {
-		return report.Act{Verb: report.ActSet, Target: path, Content: value}
-	}
-	deleted := report.Act{Verb: report.ActDeleted, Target: "Secret a/b"}
-	dropped := report.Act{Verb: report.ActDropped, Target: "c"}
-	previous := []report.Act{set("a", "1"), set("b", "1"), set("c", "1"), deleted}
+func set(path, value string) report.Act {
+	return report.Act{Hook: "hooks/a", Verb: report.ActSet, Target: path, Content: value}
+}
+
+func TestActsAreComparedWithThePreviousSave(t *testing.T) {
+	deleted := report.Act{Hook: "hooks/a", Verb: report.ActDeleted, Target: "Secret a/b"}
+	dropped := report.Act{Hook: "hooks/a", Verb: report.ActDropped, Target: "c"}
+	repeated := set("a", "1")
+	repeated.IsRepeated = true
+	previous := []report.Act{repeated, set("b", "1"), set("c", "1"), deleted}
 	acts := []report.Act{set("a", "1"), set("b", "2"), deleted}
-	assert.Equal(t, []report.Act{deleted, set("b", "2"), dropped, set("a", "1")}, rankActs(acts, previous, true))
-	assert.NotContains(t, rankActs(acts, previous, false), dropped, "its hook may not have run yet")
+	assert.Equal(t, []report.Act{repeated, set("b", "2"), deleted, dropped}, compareActs(acts, previous, true))
+	assert.NotContains(t, compareActs(acts, previous, false), dropped, "its hook may not have run yet")
+}
+
+func TestSaveThatOnlyRepeatsValuesHasNoChanges(t *testing.T) {
+	previous := []report.Act{set("a", "1"), {Verb: "update", Target: "Service a/b"}}
+	for name, test := range map[string]struct {
+		acts []report.Act
+		want bool
+	}{
+		"the same value":  {previous[:1], false},
+		"the same write":  {previous, true},
+		"another value":   {[]report.Act{set("a", "2")}, true},
+		"a dropped value": {nil, true},
+	} {
+		result := report.SaveResult{Acts: compareActs(test.acts, previous, true)}
+		assert.Equal(t, test.want, result.HasChanges(), name)
+	}
 }
