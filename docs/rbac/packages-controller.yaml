@@ -70,7 +70,7 @@ rules:
   - applicationpackageversions/finalizers
   verbs:
   - update
-# Show in a diff whether a deleted claim loses its volume.
+# Show in a diff whether a deleted PVC loses its volume.
 - apiGroups:
   - ""
   resources:
@@ -340,7 +340,7 @@ rules:
   - update
   - patch
   - delete
-# Name the claims that an update keeps or deletes.
+# Name the PVCs that an update keeps or deletes.
 - apiGroups:
   - ""
   resources:

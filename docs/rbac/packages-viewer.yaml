@@ -1,7 +1,7 @@
 # For users who inspect applications: packages list, status, explain and events, and the
 # commands that query the controller (dump, queue, scheduler, snapshots, render).
 #
-# A query runs a command in the controller's Pod. A user who may do that has all rights of
+# A query runs a command in the controller's Pod. A user who may do that has all permissions of
 # the controller and can see its Secrets. So give the second role only to administrators.
 # Without it, the first four commands still work, and report which details are missing.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -72,7 +72,7 @@ If a local controller wrote the policies of --protect, use --force-conflicts.
 purpose of each role rule. Arguments after -- are passed to "packages controller".
 The command refuses to install in a cluster that runs Deckhouse.
 Manual: ` + manual.RunPackages + `
-Rights: ` + manual.ControllerRights,
+Permissions: ` + manual.ControllerRights,
 		Example: fmt.Sprintf(`  # manage two namespaces, with permissions only there (recommended);
   # run again to upgrade to this version
   %[1]s packages install --namespaces shop,blog

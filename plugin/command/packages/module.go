@@ -63,7 +63,7 @@ func newModuleDisable(env *cli.Env) *cobra.Command {
 		Short: "Mark a module unavailable",
 		Long: `Marks a module unavailable. Applications that require it are uninstalled and stay
 Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps them.
-The command names these applications and claims first, and asks on a terminal.`,
+The command names these applications and PVCs first, and asks on a terminal.`,
 		Args: oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			change := func(f *controller.ClusterInfo) { delete(f.Modules, args[0]) }
@@ -87,7 +87,7 @@ type moduleOptions struct {
 
 func (o *moduleOptions) addFlags(cmd *cobra.Command) {
 	cli.AddYesFlag(cmd, &o.yes)
-	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "With client, only name the applications and claims that would be removed")
+	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "With client, only name the applications and PVCs that would be removed")
 	completeFlag(cmd, "dry-run", cobra.FixedCompletions([]string{"none", "client"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
@@ -127,7 +127,7 @@ func (o *moduleOptions) run(
 	return nil
 }
 
-// warnOfSuspensions names the applications and claims that a change of the facts removes. It reports
+// warnOfSuspensions names the applications and PVCs that a change of the facts removes. It reports
 // whether there may be any.
 func warnOfSuspensions(
 	ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.ClusterInfo),
@@ -139,7 +139,7 @@ func warnOfSuspensions(
 	for _, s := range found {
 		text := "application " + s.Application + " will be uninstalled: " + s.Reason
 		if len(s.Claims) > 0 {
-			text += ". That deletes the data of " + wording.Count(len(s.Claims), "claim") + ": " + strings.Join(s.Claims, ", ")
+			text += ". That deletes the data of " + wording.Count(len(s.Claims), "PVC") + ": " + strings.Join(s.Claims, ", ")
 		}
 		env.Warn(text)
 	}

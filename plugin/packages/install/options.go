@@ -70,7 +70,7 @@ func (o Options) Reach() string {
 		return "with --rbac=cluster-admin the controller may do everything in all namespaces: " + effect +
 			"To limit it, use --rbac=common --namespaces=NAME,…"
 	case len(o.Namespaces) == 0:
-		return "the controller gets rights in all namespaces: " + effect + "To limit it to the namespaces of applications, use --namespaces=NAME,…"
+		return "the controller gets permissions in all namespaces: " + effect + "To limit it to the namespaces of applications, use --namespaces=NAME,…"
 	}
 	return ""
 }

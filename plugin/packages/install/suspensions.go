@@ -101,7 +101,7 @@ func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releas
 	}
 	claims, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace})
 	if err != nil {
-		return nil, fmt.Errorf("list the claims of application %s: %w", releaseName, err)
+		return nil, fmt.Errorf("list the PVCs of application %s: %w", releaseName, err)
 	}
 	var names []string
 	for _, u := range claims {

@@ -33,7 +33,7 @@ func (r *Result) resize(requests []api.ResourceRequest) error {
 			continue
 		}
 		if len(request.VolumeClaimTemplates) > 0 {
-			ignore(".volumeClaimTemplates has no effect: resize the claims themselves")
+			ignore(".volumeClaimTemplates has no effect: resize the PVCs themselves")
 		}
 		err := r.scale(r.Objects[i], request, ignore)
 		for _, c := range request.Containers {

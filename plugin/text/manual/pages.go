@@ -16,5 +16,5 @@ const (
 	ImageForHooks    = base + "packages/run.md#an-image-for-hooks"
 	PackageReference = base + "packages/reference.md"
 	PackageHooks     = base + "packages/hooks.md"
-	ControllerRights = base + "packages/controller.md#rights"
+	ControllerRights = base + "packages/controller.md#permissions"
 )

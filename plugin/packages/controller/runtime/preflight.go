@@ -52,7 +52,7 @@ func (r *Runtime) removeAbandoned(ctx context.Context, f release.Found) error {
 	case err != nil:
 		r.Log.Warn("keeping a release that has no Application, because it can't be read", "application", name, "error", err.Error())
 	case hasClaims:
-		r.Log.Warn("keeping a release that has no Application, because it has volume claims: to uninstall it, create the Application and delete it", "application", name)
+		r.Log.Warn("keeping a release that has no Application, because it has PVCs: to uninstall it, create the Application and delete it", "application", name)
 	default:
 		r.Log.Info("uninstalling a release that has no Application", "application", name)
 		_, err := r.Remove(Desired{Namespace: f.Namespace, Name: f.Instance})

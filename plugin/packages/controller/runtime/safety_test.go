@@ -30,7 +30,7 @@ func TestReleaseWithClaimsWaitsForItsApplication(t *testing.T) {
 	uid := w.get("v1", "PersistentVolumeClaim", "d8a-shop-data").GetUID()
 	w.stop()
 	w.start()
-	w.waitFor("the release is kept", func() bool { return strings.Contains(w.log(), "because it has volume claims") })
+	w.waitFor("the release is kept", func() bool { return strings.Contains(w.log(), "because it has PVCs") })
 	w.update(shop)
 	w.ready(shop)
 	assert.Equal(t, uid, w.get("v1", "PersistentVolumeClaim", "d8a-shop-data").GetUID())

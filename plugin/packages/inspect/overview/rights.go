@@ -27,7 +27,7 @@ func adviseOnRight(why string) string {
 		rule = fmt.Sprintf("{apiGroups: [%q], resources: [%s], verbs: [%s]}", found[4], found[3], verbs)
 	} else if found := escalationWords.FindStringSubmatch(why); found != nil {
 		user = found[1]
-		rule = "the rules of the package's Role, because a user can grant only its own rights"
+		rule = "the rules of the package's Role, because a user can grant only its own permissions"
 	} else {
 		return ""
 	}

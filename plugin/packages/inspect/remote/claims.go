@@ -25,7 +25,7 @@ import (
 func PreviewClaims(ctx context.Context, c debug.Client, live, desired map[string]any) ([]string, error) {
 	differs := func(key string) bool { return fields.TextAt(live, "spec", key) != fields.TextAt(desired, "spec", key) }
 	if _, isDeckhouse := c.Transport.(Platform); isDeckhouse {
-		return nil, fmt.Errorf("%w: Deckhouse has no preview", deletion.ErrNoPreview)
+		return nil, fmt.Errorf("%w: Deckhouse can't compare versions", deletion.ErrNoPreview)
 	}
 	if differs("packageName") || differs("packageRepositoryName") {
 		return nil, fmt.Errorf("%w about another package or repository", deletion.ErrNoPreview)
@@ -77,7 +77,7 @@ func ExplainNoPreview(err error) error {
 	}
 	switch {
 	case isDenied:
-		return fmt.Errorf("%w with your rights", deletion.ErrNoPreview)
+		return fmt.Errorf("%w with your permissions", deletion.ErrNoPreview)
 	case none != nil:
 		return fmt.Errorf("%w: none runs in namespace %s", deletion.ErrNoPreview, controller.DefaultSystemNamespace)
 	case errors.As(err, &notHeld):
