@@ -180,7 +180,33 @@ draw_dev() {
 	HOOK
 	chmod +x shop/hooks/backup
 	draw packages-dev -during '(?s)retry in.*q quit' -type q -- kubectl tazuna packages dev shop -n sandbox
+	rm shop/hooks/backup
+	draw_dev_changes
 	cd ..
+}
+
+# The mistakes are in one file, so that they are one save.
+draw_dev_changes() {
+	cat >>shop/templates/server.yaml <<-'YAML'
+		{{- if eq .Values.greeting "hello" }}
+		---
+		apiVersion: v1
+		kind: PersistentVolumeClaim
+		metadata:
+		  name: {{ include "name" (list . "data") }}
+		spec: {storageClassName: standin, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+		{{- end }}
+	YAML
+	sed 's/^    {{- include "labels" . | nindent 4 }}/    app.kubernetes.io\/name: shop/' shop/templates/server.yaml >good.yaml
+	sed 's/"hello"/"Hello"/; s/name: shop$/name: shpo/; s/8080/8008/' good.yaml >mistakes.yaml
+	cp good.yaml shop/templates/server.yaml
+	{
+		await 'sandbox.test  *Ready' kubectl tazuna packages explain sandbox.test
+		cp mistakes.yaml shop/templates/server.yaml
+	} &
+	editor=$!
+	draw packages-dev-changes -rows 24 -during '(?s)is ready.*1 deleted.*q quit' -type q -- kubectl tazuna packages dev shop -n sandbox
+	wait "$editor"
 }
 
 write_index() {
@@ -232,5 +258,6 @@ cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
 cp "$screens/status-80.svg" "$root/docs/images/status.svg"
 cp "$screens/status-follow-80-during.svg" "$root/docs/images/status-follow.svg"
 cp "$screens/packages-dev-80-during.svg" "$root/docs/images/packages-dev.svg"
+cp "$screens/packages-dev-changes-80-during.svg" "$root/docs/images/packages-dev-changes.svg"
 cp "$screens/apply-failed-80.svg" "$root/docs/images/apply-failed.svg"
 cp "$screens/upgrade-120.svg" "$root/docs/images/upgrade-120.svg"

@@ -61,10 +61,9 @@ func formatAllActs(save report.Save, o printers.Options) []string {
 }
 
 // fitActs returns the most urgent lines of a save's acts. It returns at most room lines.
-func fitActs(save report.Save, o printers.Options, room int, hasKeys bool) []string {
-	o.Context = 0
+func fitActs(save report.Save, o printers.Options, room int, view DevView) []string {
 	lines := formatActsHeading(save, o)
-	blocks := listActBlocks(save, o, true)
+	blocks := view.Cache.listBlocks(save, o)
 	total := len(lines)
 	for _, block := range blocks {
 		total += len(block.lines)
@@ -76,12 +75,31 @@ func fitActs(save report.Save, o printers.Options, room int, hasKeys bool) []str
 	lines = append(lines, selectLines(blocks, shown)...)
 	if total > room {
 		rest := actIndent + "… " + wording.Count(total-len(lines), "more line")
-		if hasKeys {
+		if view.HasKeys {
 			rest += " (" + diffKey + " prints all changes)"
 		}
 		lines = append(lines, printers.Paint(printers.NewPalette(o.Color).Comment, rest))
 	}
 	return lines[:min(len(lines), max(room, 0))]
+}
+
+// ActCache keeps the layout of a save's acts. The live screen is drawn several times a second, and a large
+// change takes long to lay out. The zero value is ready to use, and nil keeps nothing.
+type ActCache struct {
+	acts    []report.Act
+	columns int
+	blocks  []actBlock
+}
+
+func (c *ActCache) listBlocks(save report.Save, o printers.Options) []actBlock {
+	if c == nil {
+		c = &ActCache{}
+	}
+	if c.columns != o.Columns || !slices.Equal(c.acts, save.Acts) {
+		o.Context = 0
+		*c = ActCache{acts: save.Acts, columns: o.Columns, blocks: listActBlocks(save, o, true)}
+	}
+	return c.blocks
 }
 
 // selectLines returns the lines with the smallest ranks, in their order. It marks the blocks that it cuts.

@@ -56,12 +56,13 @@ func addDetails(head string, v report.Save) string {
 // maxActLinesAfterOutput leaves the upper part of the terminal to the output of a key.
 const maxActLinesAfterOutput = 6
 
-// DevView has the circumstances of the live screen.
+// DevView describes the terminal of the live screen.
 type DevView struct {
 	Rows    int
 	HasKeys bool
 	// FollowsOutput is set if a key has printed something about this save above the screen.
 	FollowsOutput bool
+	Cache         *ActCache
 }
 
 // DevScreen returns the live screen of "packages dev" in at most view.Rows lines. If they are too few, it
@@ -77,7 +78,7 @@ func DevScreen(save report.Save, o printers.Options, view DevView) []string {
 	if view.FollowsOutput {
 		roomForActs = min(roomForActs, maxActLinesAfterOutput)
 	}
-	acts := fitActs(save, o, roomForActs, view.HasKeys)
+	acts := fitActs(save, o, roomForActs, view)
 	room -= len(acts)
 	if len(verdict) > room {
 		verdict = append(verdict[:room-1], "  … (l prints the rest)")

@@ -127,3 +127,13 @@ func TestLargeChangeHidesNoOtherChange(t *testing.T) {
 	assert.NoError(t, Acts(save, o))
 	assert.Equal(t, 200, strings.Count(all.String(), "/key")+strings.Count(all.String(), "data.key"))
 }
+
+func TestCachedScreenFollowsActsAndWidth(t *testing.T) {
+	cached := DevView{Rows: 23, Cache: &ActCache{}}
+	acts := newAppliedActs()
+	for _, step := range []struct{ acts, columns int }{{1, 80}, {1, 80}, {4, 80}, {4, 44}, {0, 44}} {
+		save := report.Save{SaveResult: report.SaveResult{Acts: acts[:step.acts]}}
+		o := printers.Options{Columns: step.columns}
+		assert.Equal(t, DevScreen(save, o, DevView{Rows: 23}), DevScreen(save, o, cached), step)
+	}
+}

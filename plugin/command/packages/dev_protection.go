@@ -29,5 +29,6 @@ func explainProtection(p admission.Protection, instance hook.Instance) error {
 		return fmt.Errorf(cause, instance, p.Name)
 	}
 	return fmt.Errorf(cause+".\nOr ask an administrator to add --trusted-operator=%s/dev to the flags of \"packages install\", "+
-		"and run dev as that ServiceAccount", instance, p.Name, instance.Namespace)
+		"and to give that ServiceAccount your permissions in the namespace. Then use --as system:serviceaccount:%[3]s:dev",
+		instance, p.Name, instance.Namespace)
 }

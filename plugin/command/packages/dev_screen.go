@@ -22,6 +22,7 @@ type devScreen struct {
 	quit    func()
 	// askedSave is the number of the last save about which a key has printed something.
 	askedSave int
+	cache     packageprinters.ActCache
 }
 
 func newDevScreen(s *devSession, quit func()) *devScreen {
@@ -43,7 +44,8 @@ func (d *devScreen) update(ctx context.Context, save report.Save) error {
 }
 
 func (d *devScreen) newLayout(save report.Save) devLayout {
-	return devLayout{save: save, keys: d.keys, followsOutput: d.askedSave == save.Number}
+	view := packageprinters.DevView{FollowsOutput: d.askedSave == save.Number, Cache: &d.cache}
+	return devLayout{save: save, keys: d.keys, view: view}
 }
 
 // handleKey closes the screen while an action uses the terminal. A failed action doesn't end the session.
@@ -87,13 +89,15 @@ func (d *devScreen) close() error {
 
 // devLayout implements cli.Layout. It passes keys on to the goroutine of the session.
 type devLayout struct {
-	save          report.Save
-	keys          chan<- progress.Key
-	followsOutput bool
+	save report.Save
+	keys chan<- progress.Key
+	view packageprinters.DevView
 }
 
 func (l devLayout) Lines(o printers.Options, rows int, hasKeys bool) []string {
-	return packageprinters.DevScreen(l.save, o, packageprinters.DevView{Rows: rows, HasKeys: hasKeys, FollowsOutput: l.followsOutput})
+	l.view.Rows = rows
+	l.view.HasKeys = hasKeys
+	return packageprinters.DevScreen(l.save, o, l.view)
 }
 
 func (l devLayout) Press(key progress.Key, _ printers.Options) string {

@@ -3,11 +3,13 @@ package release
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -89,6 +91,15 @@ func entriesFor(all []known, desired, elsewhere map[object.Ref]bool) []state.Ent
 		}
 	}
 	return out
+}
+
+// listAbandoned returns the protected objects that the templates no longer have, for any action.
+func (a arranged) listAbandoned(all []known, elsewhere map[object.Ref]bool) []known {
+	return slice.Filter(all, func(e known) bool {
+		ref := e.Key.Ref()
+		hasRef := func(p part) bool { return p.object.Ref() == ref }
+		return e.protected != "" && !elsewhere[ref] && !slices.ContainsFunc(a.parts, hasRef)
+	})
 }
 
 // entry is an object in the record of a plan.

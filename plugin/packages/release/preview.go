@@ -85,6 +85,11 @@ func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
 	u.addEffects(ctx, merged)
 	isAboutHook := func(f plan.Finding) bool { return f.Type == plan.TypeApplication && !f.IsMistake() }
 	joined.Findings = slice.Reject(merged.Findings, isAboutHook)
+	for _, e := range u.abandoned {
+		ref := e.Key.Ref()
+		const format = "%s is no longer in the templates, but stays in the cluster: %s"
+		joined.Findings.Add(plan.Warning(plan.TypeDeletion, format, ref.Brief(), e.protected).About(ref))
+	}
 	return joined
 }
 

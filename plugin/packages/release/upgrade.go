@@ -78,6 +78,8 @@ type upgrade struct {
 	spared []object.Object
 	// keptClaims and deletedClaims are the results of spareData, which also adds to spared.
 	keptClaims, deletedClaims []string
+	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
+	abandoned []known
 	// isPreview means that nothing is applied.
 	isPreview bool
 }
@@ -264,6 +266,8 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planEr
 		entries := entriesFor(all, desired, elsewhere)
 		if name != nelm.Main { // only the main stage deletes objects that the release no longer has
 			entries = slices.DeleteFunc(entries, func(e entry) bool { return !desired[e.Key.Ref()] })
+		} else {
+			u.abandoned = u.arranged.listAbandoned(all, elsewhere)
 		}
 		if len(parts) == 0 && len(entries) == 0 {
 			continue

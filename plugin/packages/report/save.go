@@ -59,7 +59,7 @@ func (v SaveResult) ListChanges() *planreport.Plan {
 
 // HasChanges reports whether the save did more than to repeat the values of the previous one.
 func (v SaveResult) HasChanges() bool {
-	return slices.ContainsFunc(v.Acts, func(a Act) bool { return !a.IsRepeated && a.Verb != ActFound })
+	return slices.ContainsFunc(v.Acts, func(a Act) bool { return !a.IsRepeated })
 }
 
 // IsOpen reports whether the save is still being processed.

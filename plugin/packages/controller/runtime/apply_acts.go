@@ -3,6 +3,7 @@ package runtime
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -27,6 +28,8 @@ type applyReporter struct {
 	subject string
 	// counts has the number of writes for each operation. The timeline lists the first ones of each.
 	counts map[report.ActVerb]int
+	// remarks are the unmasked messages of the findings that aren't effects.
+	remarks []string
 }
 
 func (r *Runtime) newApplyReporter(a *app) *applyReporter {
@@ -40,6 +43,7 @@ func (p *applyReporter) begin(ctx context.Context, revision int, planned *plan.P
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.subject = fmt.Sprintf("revision %d", revision)
+	p.remarks = planned.Findings.Remarks().Messages()
 	var immediate []report.Act
 	p.planned, immediate = planActs(planned, shown, masker)
 	if err != nil {
@@ -103,11 +107,11 @@ func (p *applyReporter) report(ctx context.Context, acts []report.Act) {
 	}
 }
 
-// listFinding skips restarts, which have an act of their own, and the remarks that the log has as warnings.
+// listFinding skips restarts, which have an act of their own.
 func (p *applyReporter) listFinding(act report.Act) {
 	f := act.Finding
 	switch {
-	case f.IsPlainRestart, !f.IsEffect && f.IsMistake():
+	case f.IsPlainRestart:
 	case f.Weight() == plan.SeverityWarning:
 		p.runtime.addToTimeline(p.app, "%s: warning: %s", p.subject, act.Target)
 	default:
@@ -121,6 +125,13 @@ func (p *applyReporter) listWrite(act report.Act) {
 		change := strings.TrimSuffix(act.Target+": "+act.Content, ": ")
 		p.runtime.addToTimeline(p.app, "%s: %s %s", p.subject, act.Verb, change)
 	}
+}
+
+// hasListed reports whether a warning of the release is among the acts.
+func (p *applyReporter) hasListed(warning string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Contains(p.remarks, warning)
 }
 
 // end counts the writes that the timeline hasn't listed.

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // run runs the beforeHelm hooks, applies the objects and runs the afterHelm hooks. If the
@@ -168,7 +169,7 @@ func (r *Runtime) upgrade(
 			r.Log.Warn("rendered", "application", a.name, "warning", r.scrub(a, w.String()))
 		}
 	}
-	for _, w := range outcome.Warnings {
+	for _, w := range slice.Reject(outcome.Warnings, acts.hasListed) {
 		r.Log.Warn("release", "application", a.name, "warning", r.scrub(a, w))
 	}
 	var unrendered *reasonError
