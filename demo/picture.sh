@@ -95,6 +95,7 @@ draw_drift() {
 	edit shop/login.yaml 'correct-horse' 'battery-staple'
 	edit platform/backups.yaml 'keep: 7' 'keep: 14'
 	quiet kubectl -n shop scale deployment/web --replicas=5
+	quiet kubectl -n shop rollout status deployment/web
 	# The text view is for logs and never breaks a line, so this one has no long path of an added field.
 	draw diff-text -code 1 -- kubectl tazuna diff --view=text --kind=deployment
 	quiet kubectl -n shop set env deployment/web DEBUG=1

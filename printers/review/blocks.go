@@ -49,7 +49,10 @@ func FormatClosing(r *report.Plan, o printers.Options) string {
 }
 
 func (e *entry) topic() Topic {
+	isHook := len(e.object.HookEvents) > 0
 	switch {
+	case isHook && len(e.object.LostClaims) == 0: // each apply replaces it
+		return TopicNew
 	case e.attention >= attentionLoss:
 		return TopicLoss
 	case e.attention == attentionNew:

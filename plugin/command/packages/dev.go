@@ -50,7 +50,7 @@ In a second terminal, dump, queue, snapshots, render, values, explain, status, l
 "hooks replay" answer for the instance, as NAMESPACE.INSTANCE.
 
 dev writes the objects as you. The default policies of "packages install" forbid that, and
-so do Deckhouse's. In such a cluster, the command ends at once with an error.
+by its manual so does Deckhouse. In such a cluster, the command ends at once with an error.
 
 An unmet requirement is only a note, and each save resets the values of hooks. A controller
 leaves the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`

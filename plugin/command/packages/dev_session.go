@@ -160,6 +160,7 @@ func (s *devSession) refresh(ctx context.Context, display devDisplay) (err error
 		}
 	}
 	if denier := admission.ReadDenier(s.save.Cause); denier.IsOurs() { // it was installed after the start
+		s.save.Cause = "an admission policy has refused a write" // the last verdict stays on a terminal
 		return explainProtection(denier, s.instance)
 	}
 	if s.save.Number == 0 || ctx.Err() != nil {

@@ -219,8 +219,8 @@ HOOK is a file such as hooks/backup, or the ID of one hook in it (FILE:NAME:INDE
 a schedule or a kubernetes binding by name.
 The command ignores settings.executionMinInterval.
 
-` + debugHelp + ` So stand-ins replace the secrets in its input, unless
-you use --show-secrets.`,
+` + debugHelp + `
+So stand-ins replace the secrets in its input, unless you use --show-secrets.`,
 		Example: fmt.Sprintf(`  # all hooks, with the objects in a file
   %[1]s packages hooks run --snapshots examples/objects.yaml
 

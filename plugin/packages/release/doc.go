@@ -12,6 +12,7 @@
 //	    ├ render as the next revision                     mode.go, install_only.go
 //	    ├ arrange: assign objects to stages               arrange.go
 //	    ├ one plan per stage (planner.Planner)               stage.go, order.go
+//	    ├ Request.Begun gets the plans as one             joined_plan.go
 //	    ├ write revision N+1 as pending
 //	    ├ one run per stage (apply.Executor)  ──events──→ api.Tracking ──→ Request.Progress
 //	    └ mark revision N+1 as deployed or failed, older ones as superseded;

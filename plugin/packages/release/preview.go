@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
@@ -67,30 +66,6 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	}
 	u.addEffects(ctx, merged)
 	return merged, ctx.Err()
-}
-
-// joinStages returns one plan with all objects of an upgrade, including its hooks.
-func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
-	joined := &plan.Plan{Context: u.Cluster.Context()}
-	for _, st := range stages {
-		joined.Objects = append(joined.Objects, st.plan.Objects...)
-	}
-	if !u.IsDev {
-		return joined
-	}
-	merged := &plan.Plan{Context: joined.Context}
-	for _, st := range stages {
-		u.merge(merged, st, true)
-	}
-	u.addEffects(ctx, merged)
-	isAboutHook := func(f plan.Finding) bool { return f.Type == plan.TypeApplication && !f.IsMistake() }
-	joined.Findings = slice.Reject(merged.Findings, isAboutHook)
-	for _, e := range u.abandoned {
-		ref := e.Key.Ref()
-		const format = "%s is no longer in the templates, but stays in the cluster: %s"
-		joined.Findings.Add(plan.Warning(plan.TypeDeletion, format, ref.Brief(), e.protected).About(ref))
-	}
-	return joined
 }
 
 // addEffects moves the deletions of merged stages to the end, and adds the effects on the cluster.

@@ -132,7 +132,7 @@ func TestFindSearchesOnlyTheSystemNamespace(t *testing.T) {
 	_, err := f.Find(t.Context(), Exec)
 	require.EqualError(t, err, "no controller holds the Lease tazuna-system/packages-controller"+advice)
 	_, err = f.Find(t.Context(), "")
-	require.ErrorContains(t, err, `start one with "packages controller"`+advice)
+	require.ErrorContains(t, err, `"packages dev"`+advice)
 
 	f.SystemNamespace = "other"
 	found, err := f.Find(t.Context(), Exec)

@@ -1,0 +1,50 @@
+package release
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+)
+
+// joinStages returns one plan with all objects of an upgrade, including its hooks. Only dev gets findings.
+func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
+	joined := &plan.Plan{Context: u.Cluster.Context()}
+	hooks := u.arranged.hooks()
+	for _, st := range stages {
+		for _, o := range st.plan.Objects {
+			if hooks[o.Ref] {
+				o = markAsHook(*o, string(st.name)+"-"+string(u.action()))
+			}
+			joined.Objects = append(joined.Objects, o)
+		}
+	}
+	if u.IsDev {
+		joined.Findings = u.listFindings(ctx, stages)
+	}
+	return joined
+}
+
+// markAsHook drops the planner's notes, which take a hook for an object that the release will track.
+func markAsHook(o plan.Object, event string) *plan.Object {
+	o.HookEvents = []string{event}
+	o.Findings = nil
+	return &o
+}
+
+// listFindings returns the findings of a comparison. It sends requests.
+func (u *upgrade) listFindings(ctx context.Context, stages []*stage) plan.Findings {
+	merged := &plan.Plan{Context: u.Cluster.Context()}
+	for _, st := range stages {
+		u.merge(merged, st, true)
+	}
+	u.addEffects(ctx, merged)
+	announcesHook := func(f plan.Finding) bool { return f.Type == plan.TypeApplication && !f.IsMistake() }
+	findings := slice.Reject(merged.Findings, announcesHook)
+	for _, e := range u.abandoned {
+		ref := e.Key.Ref()
+		const format = "%s is no longer in the templates, but stays in the cluster: %s"
+		findings = append(findings, plan.Warning(plan.TypeDeletion, format, ref.Brief(), e.protected).About(ref))
+	}
+	return findings
+}
