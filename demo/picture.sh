@@ -95,6 +95,7 @@ draw_drift() {
 	edit shop/login.yaml 'correct-horse' 'battery-staple'
 	edit platform/backups.yaml 'keep: 7' 'keep: 14'
 	quiet kubectl -n shop scale deployment/web --replicas=5
+	quiet kubectl -n shop rollout status deployment/web
 	# The text view is for logs and never breaks a line, so this one has no long path of an added field.
 	draw diff-text -code 1 -- kubectl tazuna diff --view=text --kind=deployment
 	quiet kubectl -n shop set env deployment/web DEBUG=1
@@ -180,7 +181,33 @@ draw_dev() {
 	HOOK
 	chmod +x shop/hooks/backup
 	draw packages-dev -during '(?s)retry in.*q quit' -type q -- kubectl tazuna packages dev shop -n sandbox
+	rm shop/hooks/backup
+	draw_dev_changes
 	cd ..
+}
+
+# The mistakes are in one file, so that they are one save.
+draw_dev_changes() {
+	cat >>shop/templates/server.yaml <<-'YAML'
+		{{- if eq .Values.greeting "hello" }}
+		---
+		apiVersion: v1
+		kind: PersistentVolumeClaim
+		metadata:
+		  name: {{ include "name" (list . "data") }}
+		spec: {storageClassName: standin, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+		{{- end }}
+	YAML
+	sed 's/^    {{- include "labels" . | nindent 4 }}/    app.kubernetes.io\/name: shop/' shop/templates/server.yaml >good.yaml
+	sed 's/"hello"/"Hello"/; s/name: shop$/name: shpo/; s/8080/8008/' good.yaml >mistakes.yaml
+	cp good.yaml shop/templates/server.yaml
+	{
+		await 'sandbox.test  *Ready' kubectl tazuna packages explain sandbox.test
+		cp mistakes.yaml shop/templates/server.yaml
+	} &
+	editor=$!
+	draw packages-dev-changes -rows 24 -during '(?s)is ready.*1 deleted.*q quit' -type q -- kubectl tazuna packages dev shop -n sandbox
+	wait "$editor"
 }
 
 write_index() {
@@ -232,5 +259,6 @@ cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
 cp "$screens/status-80.svg" "$root/docs/images/status.svg"
 cp "$screens/status-follow-80-during.svg" "$root/docs/images/status-follow.svg"
 cp "$screens/packages-dev-80-during.svg" "$root/docs/images/packages-dev.svg"
+cp "$screens/packages-dev-changes-80-during.svg" "$root/docs/images/packages-dev-changes.svg"
 cp "$screens/apply-failed-80.svg" "$root/docs/images/apply-failed.svg"
 cp "$screens/upgrade-120.svg" "$root/docs/images/upgrade-120.svg"

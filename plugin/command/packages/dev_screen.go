@@ -20,6 +20,9 @@ type devScreen struct {
 	screen  *cli.Screen
 	keys    chan progress.Key
 	quit    func()
+	// askedSave is the number of the last save about which a key has printed something.
+	askedSave int
+	cache     packageprinters.ActCache
 }
 
 func newDevScreen(s *devSession, quit func()) *devScreen {
@@ -37,7 +40,12 @@ func (d *devScreen) update(ctx context.Context, save report.Save) error {
 			return err
 		}
 	}
-	return d.screen.Show(devLayout{save: save, keys: d.keys})
+	return d.screen.Show(d.newLayout(save))
+}
+
+func (d *devScreen) newLayout(save report.Save) devLayout {
+	view := packageprinters.DevView{FollowsOutput: d.askedSave == save.Number, Cache: &d.cache}
+	return devLayout{save: save, keys: d.keys, view: view}
 }
 
 // handleKey closes the screen while an action uses the terminal. A failed action doesn't end the session.
@@ -47,7 +55,8 @@ func (d *devScreen) handleKey(ctx context.Context, key progress.Key) error {
 		return nil
 	}
 	env := d.session.env
-	defer func() { d.screen = env.ShowScreen(devLayout{save: d.session.save, keys: d.keys}, d.quit) }()
+	d.askedSave = d.session.save.Number
+	defer func() { d.screen = env.ShowScreen(d.newLayout(d.session.save), d.quit) }()
 	if err := d.screen.Close(); err != nil {
 		return err
 	}
@@ -82,10 +91,13 @@ func (d *devScreen) close() error {
 type devLayout struct {
 	save report.Save
 	keys chan<- progress.Key
+	view packageprinters.DevView
 }
 
 func (l devLayout) Lines(o printers.Options, rows int, hasKeys bool) []string {
-	return packageprinters.DevScreen(l.save, o, rows, hasKeys)
+	l.view.Rows = rows
+	l.view.HasKeys = hasKeys
+	return packageprinters.DevScreen(l.save, o, l.view)
 }
 
 func (l devLayout) Press(key progress.Key, _ printers.Options) string {

@@ -64,6 +64,12 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	for _, st := range stages {
 		u.merge(merged, st, due)
 	}
+	u.addEffects(ctx, merged)
+	return merged, ctx.Err()
+}
+
+// addEffects moves the deletions of merged stages to the end, and adds the effects on the cluster.
+func (u *upgrade) addEffects(ctx context.Context, merged *plan.Plan) {
 	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
 	var hooks []plan.HookRun
 	for _, p := range u.arranged.parts {
@@ -74,7 +80,6 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	finder := effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}
 	merged.Findings.Add(finder.Find(ctx, merged)...)
 	merged.Findings.Add(effects.CheckAnnotations(merged)...)
-	return merged, ctx.Err()
 }
 
 func rankRemoved(o *plan.Object) int {

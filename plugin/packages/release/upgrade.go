@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -79,6 +78,8 @@ type upgrade struct {
 	spared []object.Object
 	// keptClaims and deletedClaims are the results of spareData, which also adds to spared.
 	keptClaims, deletedClaims []string
+	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
+	abandoned []known
 	// isPreview means that nothing is applied.
 	isPreview bool
 }
@@ -265,6 +266,8 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planEr
 		entries := entriesFor(all, desired, elsewhere)
 		if name != nelm.Main { // only the main stage deletes objects that the release no longer has
 			entries = slices.DeleteFunc(entries, func(e entry) bool { return !desired[e.Key.Ref()] })
+		} else {
+			u.abandoned = u.arranged.listAbandoned(all, elsewhere)
 		}
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
@@ -289,6 +292,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planEr
 // perform writes the pending revision, runs the stages and marks the revision as deployed
 // or failed.
 func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
+	planned := u.joinStages(ctx, stages)
 	revision, err := u.begin(ctx)
 	if err != nil {
 		return err
@@ -296,11 +300,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	u.outcome.Upgraded = true
 	u.announceClaims(ctx, revision.Number)
 	if u.Begun != nil {
-		var all []*plan.Object
-		for _, st := range stages {
-			all = append(all, st.plan.Objects...)
-		}
-		u.Begun(revision.Number, u.deadline, all)
+		u.Begun(revision.Number, u.deadline, planned)
 	}
 	run := &runner{
 		Service:         u.Service,
