@@ -29,6 +29,7 @@ func startReaders() map[string]reader {
 			prepare: beforeReadme + webChart,
 			fill: []string{
 				"oci://registry.example.com/cache", "./chart --dry-run",
+				"kubectl tazuna state diff", "echo 'commonAnnotations: {version: next}' >>overlays/prod/kustomization.yaml\nkubectl tazuna state diff",
 				"-n shop", "-n $NAMESPACE",
 				"kubectl tazuna packages dev blog -n sandbox", startDev,
 			},

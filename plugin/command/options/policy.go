@@ -14,7 +14,7 @@ func AddDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
 		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and PVCs",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
 	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
-		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
+		"Delete an object even if Kubernetes then also deletes objects that are still in your files, or that have a keep annotation",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 }
 

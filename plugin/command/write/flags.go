@@ -44,7 +44,7 @@ func (o *Options) AddUpdateFlags(cmd *cobra.Command) {
 	f.BoolVar(&o.failFast, "fail-fast", false,
 		"End the run when Pods keep crashing, or lack their image, Secret or ConfigMap",
 		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
-	f.BoolVar(&o.Run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff",
+	f.BoolVar(&o.Run.Apply.Replan, "replan", false, "If an object changes after the diff, compare it again and apply it, without asking again",
 		flags.Changes, flags.KeptInUndo)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)",
 		flags.Deletion, flags.NotInUndo)

@@ -60,7 +60,7 @@ func (s sharedFlags) page(root *cobra.Command) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Shared flags\n\nSeveral [commands](%s) have these flags. In the last column, \"state …\" stands for several subcommands of `state`.\n", indexName)
-	fmt.Fprintf(&b, "The page of each command lists all its flags, and describes those that have another meaning there.\n")
+	fmt.Fprintf(&b, "That column only names the commands in which a flag has exactly this meaning. The page of a command lists all its flags.\n")
 	fmt.Fprintf(&b, "Every command also accepts [kubectl's flags](%s#flags-of-every-command), such as `--context` and `-n`.\n", indexName)
 	for _, group := range flags.ListGroups() {
 		if len(rows[group]) > 0 {
