@@ -40,7 +40,7 @@ func TestSharedFlagIsDescribedOnce(t *testing.T) {
 		root.AddCommand(c)
 	}
 	got := pages(root)
-	assert.Contains(t, got[sharedName], "| Use the usual way | a, b |")
+	assert.Contains(t, got[sharedName], "| Use the usual way | a, b, c |")
 	assert.NotContains(t, got[sharedName], "Use another way")
 	assert.Contains(t, got["a.md"], "[`--way`](FLAGS.md#common-flags)")
 	assert.NotContains(t, got["a.md"], "Use the usual way")

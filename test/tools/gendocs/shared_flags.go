@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -52,7 +51,7 @@ func (s sharedFlags) has(f *pflag.Flag) bool {
 
 // page returns the page that describes the shared flags, in the groups of the help.
 func (s sharedFlags) page(root *cobra.Command) string {
-	users := s.listUsers(root)
+	users := listUsers(root)
 	rows := map[flags.Group][]string{}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		group := findGroup(s[name])
@@ -60,7 +59,9 @@ func (s sharedFlags) page(root *cobra.Command) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Shared flags\n\nSeveral [commands](%s) have these flags. In the last column, \"state …\" stands for several subcommands of `state`.\n", indexName)
-	fmt.Fprintf(&b, "That column only names the commands in which a flag has exactly this meaning. The page of a command lists all its flags.\n")
+	fmt.Fprintf(&b, "If a command gives a flag other values or another meaning, its own page describes that.\n")
+	fmt.Fprintf(&b, "A *manifest* is a named set of objects, like a Helm release. Its *record* is the list of those objects that the plugin stores in the cluster.\n")
+	fmt.Fprintf(&b, "[Warnings and notes](../reference/findings.md) explains the values of `--fail-on`.\n")
 	fmt.Fprintf(&b, "Every command also accepts [kubectl's flags](%s#flags-of-every-command), such as `--context` and `-n`.\n", indexName)
 	for _, group := range flags.ListGroups() {
 		if len(rows[group]) > 0 {
@@ -71,12 +72,12 @@ func (s sharedFlags) page(root *cobra.Command) string {
 	return b.String()
 }
 
-// listUsers returns the commands of each shared flag, by their paths below the root.
-func (s sharedFlags) listUsers(root *cobra.Command) map[string][]string {
+// listUsers returns the commands that have each flag, by their paths below the root.
+func listUsers(root *cobra.Command) map[string][]string {
 	users := map[string][]string{}
 	walk(root, func(c *cobra.Command) {
 		for _, group := range help.GroupFlags(c) {
-			for _, f := range slice.Filter(group.Flags, s.has) {
+			for _, f := range group.Flags {
 				users[f.Name] = append(users[f.Name], strings.TrimPrefix(c.CommandPath(), root.CommandPath()+" "))
 			}
 		}
