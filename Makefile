@@ -184,7 +184,7 @@ chaos: build build-controlplane ## Kill runs at every request, then random fault
 		go test -ldflags '-s -w' -count 1 -v -timeout 0 ./test/chaos
 
 .PHONY: bench
-bench: build ## Measure requests, time, memory and growth against kubectl and helm, in ten minutes
+bench: build ## Measure requests, time, memory and growth against kubectl and helm, in 10 to 15 minutes
 	@sh test/bench/run.sh -most $(BENCH) $(BENCHFLAGS)
 
 .PHONY: bench-all
