@@ -59,12 +59,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	if b.HideValues != nil {
-		b.HideValues(request.Values)
-		if final, err := c.FindFinalValues(request); err == nil { // the rendering reports the error
-			b.HideValues(final)
-		}
-	}
+	b.hideChartValues(c, request)
 	var answers chart.Answers
 	if b.Cluster != nil {
 		request.Lookup = answers.Record(b.newLookup(r))
@@ -98,6 +93,17 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
 	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues})
 	return all, nil
+}
+
+// hideChartValues passes the given and the final values to HideValues, before a template can quote them.
+func (b Builder) hideChartValues(c *chart.Chart, request chart.Request) {
+	if b.HideValues == nil {
+		return
+	}
+	b.HideValues(request.Values)
+	if final, err := c.FindFinalValues(request); err == nil { // the rendering reports the error
+		b.HideValues(final)
+	}
 }
 
 // describeValues adds to a rendered release which keys the flags set, and which other keys no template uses. The
