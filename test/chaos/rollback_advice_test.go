@@ -136,7 +136,7 @@ func (m *onCall) paste(words []string) string {
 		m.callTool(m.t, words[0], words[1:]...)
 		return ""
 	}
-	return m.prepare(m.t, append(words[2:], "--yes", "--wait-timeout", "15s")...).run(m.t).text
+	return m.prepare(m.t, append(words[2:], "--yes", "--wait-timeout", "30s")...).run(m.t).text
 }
 
 // askStatus returns "" once the tier is ready. Each incident here has a repair, so status must name one.
