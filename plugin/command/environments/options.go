@@ -32,7 +32,7 @@ type Options struct {
 
 // AddFlag adds --environments.
 func (o *Options) AddFlag(cmd *cobra.Command) {
-	flags.For(cmd).StringSliceVar(&o.asked, Flag, nil, "Several environments of the tazuna.yaml, or all",
+	flags.For(cmd).StringSliceVar(&o.asked, Flag, nil, "Run for several environments of the tazuna.yaml, such as staging,prod or all",
 		flags.Selection, flags.NotInHelmDiff, flags.NotInUndo, flags.NotWithHelm)
 }
 

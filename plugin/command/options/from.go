@@ -43,7 +43,7 @@ func (s *From) SuggestStatus(program string) shell.Command {
 
 // AddFlag adds --from to a command that only reads records.
 func (s *From) AddFlag(cmd *cobra.Command) {
-	s.DeclareFlag(cmd, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE")
+	s.DeclareFlag(cmd, "Inspect releases that another tool has installed. The only value is helm. Name a release as RELEASE or RELEASE/NAMESPACE")
 }
 
 // DeclareFlag adds --from with a command's own help.

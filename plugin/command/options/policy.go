@@ -29,7 +29,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
 		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
 	AddDeletionFlags(cmd, p)
-	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
+	f.BoolVar(&p.Refresh, "refresh", false, "Ignore cached results, and compare every object again",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&p.AdoptApplied, "adopt", false,
 		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",

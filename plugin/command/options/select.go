@@ -26,15 +26,15 @@ type Selection struct {
 func (o *Selection) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	f.StringSliceVar(&o.only, "only", nil,
-		"Select operations: create, update, adopt, replace, delete, refuse, blocked, error",
+		"Select objects by their operation in the diff: create, update, adopt, replace, delete, refuse, blocked, error",
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
-	f.StringSliceVar(&o.kinds, "kind", nil, "Select kinds (deployment, deployment.apps)",
+	f.StringSliceVar(&o.kinds, "kind", nil, "Select objects by kind, such as deployment or deployment.apps",
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
 	f.StringSliceVar(&o.names, "name", nil, "Select objects by name. * matches any text",
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
 	f.StringVarP(&o.selector, "selector", "l", "", "Label selector for objects, as in kubectl",
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
-	f.StringVar(&o.filter, "diff-filter", "", "Filter in kapp's format (JSON)",
+	f.StringVar(&o.filter, "diff-filter", "", `Select changes with a filter in kapp's JSON format, such as {"ops":["update"]}`,
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
 }
 

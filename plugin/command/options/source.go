@@ -109,7 +109,7 @@ func AddClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 // AddKeepImagesFlag adds --keep-images.
 func AddKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
 	return flags.For(cmd).Var(OptionalBool{&s.KeepImages}, keepImagesFlag,
-		"Repeat the --image overrides that are deployed (default spec.keepImages)",
+		"Keep the images that earlier runs have set with --image, instead of those in the files (default spec.keepImages)",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
@@ -121,7 +121,7 @@ func AddFileFlags(cmd *cobra.Command, s *input.Source) {
 		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.BoolVar(&s.Lenient, "lenient", false,
-		"Only warn about mistakes that the original tazuna, kapp or Helm accept, such as unknown fields and unused keys of --set",
+		"Warn instead of failing on mistakes that other tools accept, such as unknown fields in tazuna.yaml and unused keys of --set",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 }
 

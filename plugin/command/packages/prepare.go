@@ -30,7 +30,7 @@ type inputOptions struct {
 // hooks have run.
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
-	flags.For(cmd).BoolVar(&o.complete, "complete", true, "Generate values that hooks would set", flags.Input)
+	flags.For(cmd).BoolVar(&o.complete, "complete", true, "Use example values in place of the missing ones that hooks would set", flags.Input)
 	o.addSecretsFlag(cmd)
 }
 
@@ -43,7 +43,7 @@ func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
 		"YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)",
 		flags.Common)
 	flags.For(cmd).IntVar(&o.format, "settings-version", 1,
-		"Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest",
+		"Version of the package's settings that --settings was written for. Older ones are converted; 0 is the latest",
 		flags.Input)
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }

@@ -36,7 +36,7 @@ func (o *webhookOptions) addFlags(cmd *cobra.Command) {
 
 func addOperatorsFlag(cmd *cobra.Command, operators *admission.Operators) {
 	flags.For(cmd).StringSliceVar((*[]string)(operators), "trusted-operator", nil,
-		"ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME", flags.Controller)
+		"ServiceAccounts that may change the protected objects of applications, as NAMESPACE/NAME", flags.Controller)
 }
 
 func (o *webhookOptions) admission() (serve.Admission, error) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -38,7 +39,7 @@ func newRoot() *cobra.Command {
 // pages returns the text of every page by file name.
 func pages(root *cobra.Command) map[string]string {
 	shared := findSharedFlags(root)
-	out := map[string]string{sharedName: shared.page(root)}
+	out := map[string]string{sharedName: shared.page()}
 	var index strings.Builder
 	fmt.Fprintf(&index, "# Commands\n\nGenerated from the program by `make docs`. ")
 	fmt.Fprintf(&index, "Exit codes are in [the reference](../reference/exit-codes.md#exit-codes).\n")
@@ -116,7 +117,13 @@ func flagTable(flags []*pflag.Flag) string {
 
 func flagRow(f *pflag.Flag) string {
 	kind, usage := pflag.UnquoteUsage(f)
-	return fmt.Sprintf("| %s | %s | %s | %s |", flagName(f), kind, defaultOf(f), cell(usage))
+	return fmt.Sprintf("| %s | %s | %s | %s |", flagName(f), describeKind(kind), defaultOf(f), cell(usage))
+}
+
+// describeKind replaces the name of a Go type by a word for users.
+func describeKind(kind string) string {
+	words := map[string]string{"string": "text", "strings": "list", "stringArray": "text, repeatable", "int": "number"}
+	return cmp.Or(words[kind], kind)
 }
 
 func flagName(f *pflag.Flag) string {

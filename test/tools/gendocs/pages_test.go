@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -40,11 +41,20 @@ func TestSharedFlagIsDescribedOnce(t *testing.T) {
 		root.AddCommand(c)
 	}
 	got := pages(root)
-	assert.Contains(t, got[sharedName], "| Use the usual way | a, b, c |")
+	assert.Contains(t, got[sharedName], "| Use the usual way |")
 	assert.NotContains(t, got[sharedName], "Use another way")
 	assert.Contains(t, got["a.md"], "[`--way`](FLAGS.md#common-flags)")
 	assert.NotContains(t, got["a.md"], "Use the usual way")
 	assert.Contains(t, got["c.md"], "Use another way")
+}
+
+func TestFlagsOfOneFamilyHaveTheirOwnSection(t *testing.T) {
+	got := pages(newRoot())
+	general, own, _ := strings.Cut(got[sharedName], "## Only for the packages commands")
+	assert.NotContains(t, general, "| `--socket`")
+	assert.Contains(t, own, "| `--socket`")
+	assert.Contains(t, general, "| `--prune`")
+	assert.Contains(t, got["packages_dump.md"], "[`--socket`](FLAGS.md#only-for-the-packages-commands)")
 }
 
 func TestPagesAreStable(t *testing.T) {

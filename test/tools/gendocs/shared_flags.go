@@ -23,20 +23,35 @@ const (
 
 // sharedFlags has the flags that several commands describe alike, by their names. If a name has several descriptions,
 // only the most frequent one is shared.
-type sharedFlags map[string]*pflag.Flag
+type sharedFlags map[string]*sharedFlag
+
+type sharedFlag struct {
+	flag *pflag.Flag
+	// families has the first word of each command with this flag, such as "state" for "state list".
+	families []string
+}
+
+// section returns the title below which the flag is described. Most readers can skip the flags of a single family.
+func (s *sharedFlag) section() string {
+	if families := slices.Compact(slices.Clone(s.families)); len(families) == 1 {
+		return "Only for the " + families[0] + " commands"
+	}
+	return string(cmp.Or(flags.FindGroup(s.flag), flags.Common))
+}
 
 func findSharedFlags(root *cobra.Command) sharedFlags {
 	shared := sharedFlags{}
-	counts := map[string]int{}
+	families := map[string][]string{}
 	walk(root, func(c *cobra.Command) {
+		family, _, _ := strings.Cut(strings.TrimPrefix(c.CommandPath(), root.CommandPath()+" "), " ")
 		for _, group := range help.GroupFlags(c) {
 			for _, f := range group.Flags {
 				row := flagRow(f)
-				counts[row]++
+				families[row] = append(families[row], family)
 				best, hasBest := shared[f.Name]
-				isMostFrequent := !hasBest || counts[row] > counts[flagRow(best)]
-				if counts[row] >= minSharers && isMostFrequent {
-					shared[f.Name] = f
+				isMostFrequent := !hasBest || len(families[row]) > len(best.families)
+				if len(families[row]) >= minSharers && isMostFrequent {
+					shared[f.Name] = &sharedFlag{flag: f, families: families[row]}
 				}
 			}
 		}
@@ -46,63 +61,31 @@ func findSharedFlags(root *cobra.Command) sharedFlags {
 
 func (s sharedFlags) has(f *pflag.Flag) bool {
 	shared, found := s[f.Name]
-	return found && flagRow(shared) == flagRow(f)
+	return found && flagRow(shared.flag) == flagRow(f)
 }
 
-// page returns the page that describes the shared flags, in the groups of the help.
-func (s sharedFlags) page(root *cobra.Command) string {
-	users := listUsers(root)
-	rows := map[flags.Group][]string{}
+// page returns the page that describes the shared flags. The groups of the help come first.
+func (s sharedFlags) page() string {
+	sections := map[string][]*pflag.Flag{}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		group := findGroup(s[name])
-		rows[group] = append(rows[group], flagRow(s[name])+" "+nameUsers(users[name])+" |\n")
+		title := s[name].section()
+		sections[title] = append(sections[title], s[name].flag)
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "# Shared flags\n\nSeveral [commands](%s) have these flags. In the last column, \"state …\" stands for several subcommands of `state`.\n", indexName)
-	fmt.Fprintf(&b, "If a command gives a flag other values or another meaning, its own page describes that.\n")
-	fmt.Fprintf(&b, "A *manifest* is a named set of objects, like a Helm release. Its *record* is the list of those objects that the plugin stores in the cluster.\n")
-	fmt.Fprintf(&b, "[Warnings and notes](../reference/findings.md) explains the values of `--fail-on`.\n")
-	fmt.Fprintf(&b, "Every command also accepts [kubectl's flags](%s#flags-of-every-command), such as `--context` and `-n`.\n", indexName)
+	var titles []string
 	for _, group := range flags.ListGroups() {
-		if len(rows[group]) > 0 {
-			fmt.Fprintf(&b, "\n## %s\n\n| flag | value | default | meaning | commands |\n|---|---|---|---|---|\n", group)
-			b.WriteString(strings.Join(rows[group], ""))
+		titles = append(titles, string(group))
+	}
+	titles = append(titles, slices.Sorted(maps.Keys(sections))...)
+
+	var b strings.Builder
+	b.WriteString(sharedIntroduction)
+	for _, title := range titles {
+		if len(sections[title]) > 0 {
+			fmt.Fprintf(&b, "\n## %s\n\n%s%s", title, introduceSection(title), flagTable(sections[title]))
+			delete(sections, title)
 		}
 	}
 	return b.String()
-}
-
-// listUsers returns the commands that have each flag, by their paths below the root.
-func listUsers(root *cobra.Command) map[string][]string {
-	users := map[string][]string{}
-	walk(root, func(c *cobra.Command) {
-		for _, group := range help.GroupFlags(c) {
-			for _, f := range group.Flags {
-				users[f.Name] = append(users[f.Name], strings.TrimPrefix(c.CommandPath(), root.CommandPath()+" "))
-			}
-		}
-	})
-	return users
-}
-
-// nameUsers joins the subcommands of one command, as in "state …".
-func nameUsers(paths []string) string {
-	var parents []string
-	below := map[string][]string{}
-	for _, path := range paths {
-		parent, _, _ := strings.Cut(path, " ")
-		parents = append(parents, parent)
-		below[parent] = append(below[parent], path)
-	}
-	var names []string
-	for _, parent := range slices.Compact(parents) {
-		if len(below[parent]) == 1 {
-			names = append(names, below[parent][0])
-		} else {
-			names = append(names, parent+" …")
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // describeGroup returns a table with a command's own flags, and a line that names its shared ones.
@@ -114,7 +97,7 @@ func (s sharedFlags) describeGroup(all []*pflag.Flag) string {
 			own = append(own, f)
 			continue
 		}
-		anchor := strings.ReplaceAll(strings.ToLower(string(findGroup(s[f.Name]))), " ", "-")
+		anchor := strings.ReplaceAll(strings.ToLower(s[f.Name].section()), " ", "-")
 		links = append(links, fmt.Sprintf("[%s](%s#%s)", flagName(f), sharedName, anchor))
 	}
 	var text string
@@ -126,5 +109,3 @@ func (s sharedFlags) describeGroup(all []*pflag.Flag) string {
 	}
 	return text
 }
-
-func findGroup(f *pflag.Flag) flags.Group { return cmp.Or(flags.FindGroup(f), flags.Common) }
