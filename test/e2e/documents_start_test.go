@@ -8,6 +8,10 @@ cp "$KUBECONFIG" .kube/config
 echo 'resources: [settings.yaml]' >overlays/prod/kustomization.yaml
 ` + oneObject + "overlays/prod/settings.yaml\n"
 
+	secondRelease = `echo 'commonAnnotations: {version: next}' >>overlays/prod/kustomization.yaml
+kubectl tazuna apply web -k overlays/prod -n $NAMESPACE --yes
+`
+
 	// startDev leaves packages dev running. The time limit ends it if the test fails before stopDev.
 	startDev = `time-limit 5m sh -c 'echo $$ >dev.pid; exec kubectl-tazuna packages dev blog -n sandbox' >dev.log 2>&1 &
 for try in $(seq 600); do grep -q 'revision 1 is applied' dev.log && exit 0; sleep 0.2; done
@@ -17,7 +21,7 @@ exit 1`
 	stopDev = `kill "$(cat dev.pid)"
 for try in $(seq 600); do kill -0 "$(cat dev.pid)" 2>/dev/null || break; sleep 0.2; done
 same '' "$(kubectl get deployments -n sandbox -o name)"
-kubectl get configmap settings -n "$NAMESPACE"
+same fast "$(kubectl get configmap settings -n "$NAMESPACE" -o 'jsonpath={.data.mode}{.metadata.annotations.version}')"
 `
 )
 
@@ -29,7 +33,7 @@ func startReaders() map[string]reader {
 			prepare: beforeReadme + webChart,
 			fill: []string{
 				"oci://registry.example.com/cache", "./chart --dry-run",
-				"kubectl tazuna state diff", "echo 'commonAnnotations: {version: next}' >>overlays/prod/kustomization.yaml\nkubectl tazuna state diff",
+				"kubectl tazuna history", secondRelease + "kubectl tazuna history",
 				"-n shop", "-n $NAMESPACE",
 				"kubectl tazuna packages dev blog -n sandbox", startDev,
 			},
