@@ -19,7 +19,7 @@ func AddBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
 		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster",
 		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.NotWithEnvironments)
 	f.Var((*requiredText)(&b.Ref), "against-ref",
-		"Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD",
+		"Compare with the same files at this git revision instead of a cluster. Append three dots, as in main..., for its merge base with HEAD",
 		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.InShortHelp("diff"))
 	f.Var((*requiredText)(&b.Environment), "against-environment",
 		"Compare with this environment of the tazuna.yaml instead of a cluster",

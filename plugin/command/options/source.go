@@ -48,7 +48,7 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 		flags.Selection, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm)
 	forBuild.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
-	forBuild.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if a file is empty",
+	forBuild.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if an input file is empty, as after a failed download",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	AddFileFlags(cmd, s)
 	forBuild.BoolVar(&s.Offline, "offline", false, "Use only cached charts and artifacts",

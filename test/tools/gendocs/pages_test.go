@@ -53,7 +53,7 @@ func TestFlagsOfOneFamilyHaveTheirOwnSection(t *testing.T) {
 	general, own, _ := strings.Cut(got[sharedName], "## Only for the packages commands")
 	assert.NotContains(t, general, "| `--socket`")
 	assert.Contains(t, own, "| `--socket`")
-	assert.Contains(t, general, "| `--prune`")
+	assert.Contains(t, general, "| `--show-secrets`", "other commands have it with another description")
 	assert.Contains(t, got["packages_dump.md"], "[`--socket`](FLAGS.md#only-for-the-packages-commands)")
 }
 

@@ -27,35 +27,40 @@ type sharedFlags map[string]*sharedFlag
 
 type sharedFlag struct {
 	flag *pflag.Flag
-	// families has the first word of each command with this flag, such as "state" for "state list".
+	// families has the first word of the commands with a flag of this name, such as "state" for "state list".
 	families []string
 }
 
 // section returns the title below which the flag is described. Most readers can skip the flags of a single family.
 func (s *sharedFlag) section() string {
-	if families := slices.Compact(slices.Clone(s.families)); len(families) == 1 {
-		return "Only for the " + families[0] + " commands"
+	if len(s.families) == 1 {
+		return "Only for the " + s.families[0] + " commands"
 	}
 	return string(cmp.Or(flags.FindGroup(s.flag), flags.Common))
 }
 
 func findSharedFlags(root *cobra.Command) sharedFlags {
 	shared := sharedFlags{}
+	counts := map[string]int{}
 	families := map[string][]string{}
 	walk(root, func(c *cobra.Command) {
 		family, _, _ := strings.Cut(strings.TrimPrefix(c.CommandPath(), root.CommandPath()+" "), " ")
 		for _, group := range help.GroupFlags(c) {
 			for _, f := range group.Flags {
 				row := flagRow(f)
-				families[row] = append(families[row], family)
+				counts[row]++
+				families[f.Name] = append(families[f.Name], family)
 				best, hasBest := shared[f.Name]
-				isMostFrequent := !hasBest || len(families[row]) > len(best.families)
-				if len(families[row]) >= minSharers && isMostFrequent {
-					shared[f.Name] = &sharedFlag{flag: f, families: families[row]}
+				isMostFrequent := !hasBest || counts[row] > counts[flagRow(best.flag)]
+				if counts[row] >= minSharers && isMostFrequent {
+					shared[f.Name] = &sharedFlag{flag: f}
 				}
 			}
 		}
 	})
+	for name, s := range shared {
+		s.families = slices.Compact(families[name])
+	}
 	return shared
 }
 
