@@ -176,3 +176,27 @@ func TestVariablesOfHelmBecomeFlags(t *testing.T) {
 		assert.Equal(t, want, got, flags)
 	}
 }
+
+func TestHelmListOfAllReleasesKeepsTheNextFlag(t *testing.T) {
+	for line, want := range map[string]string{
+		"list -n shop -a":             "status -n shop",
+		"list -a -n shop":             "status -n shop",
+		"list -a --kube-context prod": "status --context prod",
+		"inspect -a web -n shop":      "status web -n shop",
+	} {
+		_, command, _ := strings.Cut(answerLine(t, line), "\nUse: kubectl tazuna ")
+		assert.Equal(t, want, command, line)
+	}
+}
+
+func TestFlagThatLacksItsValueGetsNoCommandToCopy(t *testing.T) {
+	for line, want := range map[string]string{
+		"uninstall web --kube-context":   "use --context with a value",
+		"delete -y -a":                   "use --manifest with a value",
+		"upgrade web repo/web --version": "use --chart-version with a value",
+	} {
+		answer := answerLine(t, line)
+		assert.Contains(t, answer, want, line)
+		assert.NotContains(t, answer, "Use:", line)
+	}
+}

@@ -106,6 +106,8 @@ func (l foreignLine) takesValue(f typedFlag, next string) bool {
 	switch {
 	case l.isHelmDiff && isOfHelmDiff:
 		return ofHelmDiff.takesValue
+	case l.canMeanAllReleases(f):
+		return !strings.HasPrefix(next, "-")
 	case f.name == "--color": // other tools have a switch of that name
 		return slices.Contains([]string{"auto", "always", "never"}, next)
 	case ours != nil:
@@ -120,6 +122,11 @@ func (l foreignLine) takesValue(f typedFlag, next string) bool {
 		return slices.Contains(strings.Fields(foreignValueFlags), f.longName())
 	}
 	return !strings.HasPrefix(next, "--")
+}
+
+// canMeanAllReleases reports whether a flag may be the switch of helm list -a. With a value, it names an app of kapp.
+func (l foreignLine) canMeanAllReleases(f typedFlag) bool {
+	return f.name == "-a" && l.cmd.Name() == "status"
 }
 
 // findFlag returns our flag for a name with its dashes, or nil.

@@ -155,8 +155,11 @@ func (t *translation) addFlag(f typedFlag) {
 		t.keep(f.name, f)
 	case equivalent != "" && slices.Contains(strings.Fields(foreignSwitches), f.longName()):
 		t.omit(f, "use "+equivalent+" with a value")
-	case equivalent != "" && !f.hasValue && findFlag(t.cmd, equivalent).NoOptDefVal == "": // as in helm list -a
+	case t.canMeanAllReleases(f) && !f.hasValue:
 		t.omit(f, "there is no equivalent")
+	case equivalent != "" && !f.hasValue && findFlag(t.cmd, equivalent).NoOptDefVal == "": // perhaps an unset variable
+		t.omit(f, "use "+equivalent+" with a value")
+		t.isUnclear = true
 	case equivalent != "":
 		t.answer(f.name, "use "+equivalent)
 		t.keep(equivalent, f)
