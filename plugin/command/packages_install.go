@@ -62,7 +62,7 @@ func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manife
 	}
 	err := a.write.ApplyFiles(ctx, a.env)
 	if host.IsRefused(ctx, err) {
-		return fmt.Errorf("%w\nof the flags that override a refusal, packages install only has --force-conflicts", err)
+		return fmt.Errorf("%w\npackages install accepts --force-conflicts, but no other flag that overrides a refusal", err)
 	}
 	return err
 }

@@ -51,7 +51,7 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 	return parseWords(foreignLine{cmd: root}, words)
 }
 
-// parseWords adds the words to a line that only has the root command, and says whose flags they may be.
+// parseWords adds the words to a line that only has the root command. line.isHelmDiff decides which flags take a value.
 func parseWords(line foreignLine, words []string) (foreignLine, bool) {
 	for len(words) > 0 {
 		word := words[0]

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 )
 
-// Records select records, and the entries of one namespace.
+// Records selects records, and the entries of one namespace.
 type Records struct {
 	Source        input.Source
 	From          From
@@ -61,7 +61,7 @@ func (o *Records) findWith(ctx context.Context, loader *input.Loader) (*inspect.
 	return inspect.Find(ctx, loader, o.Source, scope)
 }
 
-// FindWithObject is find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
+// FindWithObject is Find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
 // has this name. It returns the object, or "" for a manifest.
 func (o *Records) FindWithObject(ctx context.Context, env *cli.Env, word string) (*inspect.Set, string, error) {
 	o.namesObject = word != ""

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
-// Selection select the objects to show or to write.
+// Selection selects the objects to show or to write.
 type Selection struct {
 	only     []string
 	kinds    []string

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Selection select the records of the commands that name a manifest as an argument.
+// Selection selects the records of the commands that name a manifest as an argument.
 type Selection struct {
 	Source input.Source
 	// ignoresNamespace is set by -A.

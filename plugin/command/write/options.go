@@ -36,7 +36,7 @@ type Options struct {
 	undoFlags *pflag.FlagSet
 }
 
-// NewOptions returns the defaults for an operation such as run.OperationApply.
+// NewOptions returns the defaults for an operation such as run.OperationRollback.
 func NewOptions(operation string) *Options {
 	return &Options{
 		Run: run.Options{
