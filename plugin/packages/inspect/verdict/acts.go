@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -17,7 +18,8 @@ func compareActs(acts, previous []report.Act, isReady bool) []report.Act {
 	ofHooks := slice.Filter(acts, isOfHook)
 	for i, act := range ofHooks {
 		isSame := func(old report.Act) bool { return act.Replaces(old) && act.Content == old.Content }
-		ofHooks[i].IsRepeated = slices.ContainsFunc(oldValues, isSame)
+		isComparable := !mask.HasPlaceholder(act.Content) // a new password looks like the previous one
+		ofHooks[i].IsRepeated = isComparable && slices.ContainsFunc(oldValues, isSame)
 	}
 	for _, old := range oldValues {
 		setsAgain := func(a report.Act) bool { return isSet(a) && a.Target == old.Target }

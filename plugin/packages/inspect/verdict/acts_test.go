@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -36,5 +37,12 @@ func TestSaveThatOnlyRepeatsValuesHasNoChanges(t *testing.T) {
 	} {
 		result := report.SaveResult{Acts: compareActs(test.acts, previous, true)}
 		assert.Equal(t, test.want, result.HasChanges(), name)
+	}
+}
+
+func TestMaskedValueIsNotCalledRepeated(t *testing.T) {
+	for _, masked := range []string{mask.Value, "c=" + mask.Hidden} {
+		acts := []report.Act{set("password", report.Unset+" → "+report.ValueText(masked))}
+		assert.False(t, compareActs(acts, acts, true)[0].IsRepeated, masked)
 	}
 }
