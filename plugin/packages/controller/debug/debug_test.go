@@ -410,3 +410,26 @@ func (shop) Platform(context.Context) (map[string]any, error) {
 }
 
 func (shop) Runs(string, int) ([]report.RecordedRun, error) { return nil, nil }
+
+// unmarkedShop renders the setting adminPassword into a new Pod. No schema marks it.
+type unmarkedShop struct{ shop }
+
+func (unmarkedShop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
+	container := map[string]any{"image": "r/webstore:1", "args": []any{w.Settings["adminPassword"], w.Settings["authMode"]}}
+	pod := object.Object{Body: map[string]any{"apiVersion": "v1", "kind": "Pod", "spec": map[string]any{"containers": []any{container}}}}
+	created := &plan.Object{Ref: pod.Ref(), Op: plan.OpCreate, Desired: pod, Diff: plan.Diff{After: pod.Body}}
+	return Comparison{Plan: &plan.Plan{Objects: []*plan.Object{created}}}, nil
+}
+
+func TestDiffMasksNewSettingsWithSecretNames(t *testing.T) {
+	wanted := Wanted{Settings: map[string]any{"adminPassword": "open-sesame", "dbPassword": "webstore", "authMode": "oidc"}}
+	for _, showsSecrets := range []bool{false, true} {
+		c := Client{Transport: Local{Handler: Handler(unmarkedShop{})}, Masker: mask.Masker{Show: showsSecrets}}
+		changes, err := c.Diff(t.Context(), "demo.shop", wanted, false)
+		require.NoError(t, err)
+		text := report.ValueText(changes)
+		assert.Equal(t, showsSecrets, strings.Contains(text, "open-sesame"), text)
+		assert.Contains(t, text, "oidc")
+		assert.Contains(t, text, "r/webstore:1")
+	}
+}

@@ -41,6 +41,22 @@ func (m masking) withSecrets(secrets ...map[string]any) masking {
 	return m
 }
 
+// withNamedSecrets adds the values with secret names among settings that the application doesn't have yet.
+// The names and images in p stay visible. p may be nil.
+func (m masking) withNamedSecrets(application string, settings map[string]any, p *plan.Plan) masking {
+	tracker := mask.NewTracker(application)
+	tracker.NoteValues(settings)
+	if p != nil {
+		var bodies []map[string]any
+		for _, o := range p.Objects {
+			bodies = append(bodies, o.Live, o.Desired.Body)
+		}
+		tracker.NoteNames(bodies)
+	}
+	m.masker = tracker.AddTo(m.masker)
+	return m
+}
+
 func (m masking) maskText(s string) string { return m.masker.Scrub(s) }
 
 func (m masking) maskTexts(texts []string) []string {

@@ -186,6 +186,7 @@ func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 	defer cancel()
 	c, err := s.Diff(ctx, q.name, wanted)
 	m := maskFor(s, q.name, q.show).withSecrets(c.Secrets...)
+	m = m.withNamedSecrets(q.name, wanted.Settings, c.Plan)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
