@@ -44,8 +44,8 @@ type app struct {
 	tracker *mask.Tracker
 	// acts are those since the package was loaded. Only a guest keeps them.
 	acts []report.Act
-	// appliedSecrets are those of all applies of a guest. A live object may hold the secret of an earlier save.
-	appliedSecrets *mask.Secrets
+	// keptSecrets are those of all saves of a guest. A live object may hold the secret of an earlier save.
+	keptSecrets *mask.Secrets
 	// armed reports whether events trigger the hooks.
 	armed bool
 	// stopped is the warning that an update has stopped the hooks, or "".

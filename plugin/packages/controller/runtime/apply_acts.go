@@ -58,12 +58,20 @@ func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
 	if !r.Guest {
 		return nil, nil
 	}
-	masker := r.newMasker(r.view(a))
-	r.set(func() {
-		a.appliedSecrets = a.appliedSecrets.With(masker.Secrets)
-		masker.Secrets = a.appliedSecrets
-	})
+	r.keepSecrets(a)
+	masker := r.Masker
+	r.set(func() { masker.Secrets = a.keptSecrets })
 	return debug.MaskPlan(p, debug.Hide{Masker: masker})
+}
+
+// keepSecrets stores the current secrets of a guest for its later plans. A kept instance may already have them,
+// so a save that writes nothing counts too.
+func (r *Runtime) keepSecrets(a *app) {
+	if !r.Guest {
+		return
+	}
+	current := r.newMasker(r.view(a)).Secrets
+	r.set(func() { a.keptSecrets = a.keptSecrets.With(current) })
 }
 
 // observe reports a write, if the plan has it.

@@ -20,6 +20,7 @@ func (r *Runtime) configure(a *app) task {
 		if err != nil {
 			return err
 		}
+		r.keepSecrets(a)
 		for _, warning := range warnings {
 			r.Log.Warn("settings warning", "application", a.name, "warning", v.loaded.Scrub(warning))
 		}

@@ -89,6 +89,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 // apply upgrades the release if necessary, and records the applied version and settings.
 func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) error {
 	v := r.view(a)
+	r.keepSecrets(a) // hooks may have set further ones
 	acts := r.newApplyReporter(a)
 	observe := acts.observe
 	if !loaded.HasTemplates() {
