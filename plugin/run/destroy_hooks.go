@@ -241,8 +241,8 @@ func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
 		hooked := c.ws.newReleases(hooks.results).ToDestroy(c.Plan, m.Name)
 		before, after := releases.HooksAround(m.Name, hooked)
 		if len(before)+len(after) > 0 {
-			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before))
-			gates[order.GateDeleted(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, after))
+			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before), preDeleteAdvice)
+			gates[order.GateDeleted(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, after), postDeleteAdvice)
 		}
 		for _, release := range hooked {
 			namespaces[m.Name] = append(namespaces[m.Name], release.Namespaces(release.RunNamespace)...)
@@ -255,10 +255,16 @@ func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
 	return s
 }
 
-func suggestNoHooks(gate apply.Gate) apply.Gate {
+// The hooks of a release only run while it has objects to delete, so a retry can't repeat a post-delete hook.
+const (
+	preDeleteAdvice  = "run the command again to repeat the hook"
+	postDeleteAdvice = "destroy doesn't repeat this hook once the release's objects are deleted, so finish the hook's work by hand"
+)
+
+func suggestNoHooks(gate apply.Gate, firstAdvice string) apply.Gate {
 	return func(ctx context.Context, report func(apply.Event)) error {
 		if err := gate(ctx, report); err != nil {
-			return fmt.Errorf("%w\nrun the command again to repeat the hook. destroy --no-hooks deletes the rest without hooks", err)
+			return fmt.Errorf("%w\n%s. destroy --no-hooks deletes the rest without hooks", err, firstAdvice)
 		}
 		return nil
 	}
