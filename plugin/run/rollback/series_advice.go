@@ -62,13 +62,13 @@ func (s *Series) AdviseFor(t Trouble, involved, order []string, canJoin func(man
 	created := s.listNew()
 	commands := s.listCommands(steps, canJoin)
 	if len(steps) == 1 && t.LastReady.Manifest != "" { // status prints no note that names the revision
-		commands = listSeparateCommands(steps)
+		commands = s.listSeparateCommands(steps)
 	}
 	if t.needsOwnStep(steps) {
 		steps = slice.Reject(steps, func(step Step) bool { return step.Manifest == t.LastReady.Manifest })
 		steps = append(steps, t.LastReady)
 		created.Insert(t.Created...)
-		commands = listSeparateCommands(steps)
+		commands = s.listSeparateCommands(steps)
 	}
 	return s.completeAdvice(Advice{Commands: commands}, steps, created, staying)
 }
@@ -110,11 +110,14 @@ func (s *Series) listCommands(steps []Step, canJoin func([]string) bool) []Comma
 	if isSingleDefault || isWholeSeries {
 		return []Command{{Manifests: names}}
 	}
-	return listSeparateCommands(steps)
+	return s.listSeparateCommands(steps)
 }
 
-func listSeparateCommands(steps []Step) (commands []Command) {
-	for _, step := range steps {
+// listSeparateCommands begins with the manifests that have received objects of other manifests. The former manifest
+// can't restore such an object while the new one tracks it with other content.
+func (s *Series) listSeparateCommands(steps []Step) (commands []Command) {
+	hasReceived := func(step Step) bool { return len(s.history(step.Manifest).ListMovedInAfter(step.To.Number)) > 0 }
+	for _, step := range slices.Concat(slice.Filter(steps, hasReceived), slice.Reject(steps, hasReceived)) {
 		commands = append(commands, step.newCommand())
 	}
 	return commands
@@ -126,17 +129,18 @@ func (s Step) newCommand() Command {
 
 // ListFurtherCommands returns the rollbacks that undo the whole series in manifests, where LimitToLastRun leaves a
 // part of it. They also work after the last run is undone.
-func (s *Series) ListFurtherCommands(manifests []string) (commands []Command) {
+func (s *Series) ListFurtherCommands(manifests []string) []Command {
+	var steps []Step
 	limited := s.LimitToLastRun(manifests)
 	for _, name := range manifests {
 		if len(s.revisions[name]) == len(limited.revisions[name]) {
 			continue
 		}
 		if start, err := s.FindStart(name); err == nil { // otherwise no rollback leads there
-			commands = append(commands, Step{Manifest: name, To: start}.newCommand())
+			steps = append(steps, Step{Manifest: name, To: start})
 		}
 	}
-	return commands
+	return s.listSeparateCommands(steps)
 }
 
 // sharesFailure reports whether a manifest has a revision in the series from a run with any of the involved manifests.
