@@ -35,7 +35,10 @@ func (all timeline) findRolledBack() RolledBack {
 	found := RolledBack{RollbackTo: all[at].RollbackTo, places: map[string]sets.Set[place]{}, inUse: sets.New[string]()}
 	for _, r := range all[:at].listLeft(found.RollbackTo) {
 		for container, image := range r.listKnownImages() {
-			found.places[image] = found.places[image].Union(sets.New(container))
+			if found.places[image] == nil {
+				found.places[image] = sets.New[place]()
+			}
+			found.places[image].Insert(container)
 		}
 	}
 	for i, r := range all[at:] {

@@ -69,3 +69,13 @@ func TestPlanRestoresTheImagesThatTheLastRollbackRemoved(t *testing.T) {
 		assert.Equal(t, c.want, strings.Join(restored, " "), name)
 	}
 }
+
+func TestAnImageOfManyWorkloadsNeedsFewAllocations(t *testing.T) {
+	const workloads = 1000
+	shared := newRun(history.Done, "", strings.Repeat("proxy ", workloads))
+	shared.Number = 2
+	back := newRun(history.Done, "", "")
+	back.RollbackTo = 1
+	allocations := testing.AllocsPerRun(1, func() { timeline{shared, back}.findRolledBack() })
+	assert.Less(t, allocations, 2.0*workloads)
+}
