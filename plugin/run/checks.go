@@ -66,7 +66,7 @@ func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
 	for _, item := range f.listOverrides(m.Name) {
 		o.Given = append(o.Given, item.String())
 	}
-	o.ChangedKeys = f.releases().FindDroppedValues(m.Name, o.Given)
+	o.ChangedKeys, o.RevertedKeys = f.releases().FindDroppedValues(m.Name, o.Given)
 	for _, name := range override.FindMissing(o.LastRun.Overrides, o.Given) {
 		item := override.ParseName(name)
 		if item.Flag == override.FlagImage && f.explainsImage(m.Name, item.Key) {

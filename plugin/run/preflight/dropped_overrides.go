@@ -25,6 +25,9 @@ type Overrides struct {
 	// ChangedKeys has the values of charts that change without an override, by its name. It lacks the overrides whose
 	// values the record has no hashes of.
 	ChangedKeys map[string][]string
+	// RevertedKeys has the changed values that a remaining values file sets, by the name of the missing override. The
+	// user may have edited that file on purpose, so they only get a note.
+	RevertedKeys map[string][]string
 	// KnownImages are the names of the images for which this run needs no --image.
 	KnownImages sets.Set[string]
 }
@@ -34,6 +37,11 @@ func (o Overrides) WarnAboutDropped() (findings plan.Findings) {
 	dropped := o.findDropped()
 	if len(dropped.names) > 0 {
 		findings.Add(plan.Warning(plan.TypeDroppedOverride, "manifest %s: %s", o.Manifest, dropped).In(o.Manifest))
+	}
+	for _, name := range slices.Sorted(maps.Keys(o.RevertedKeys)) {
+		findings.Add(plan.Caution(plan.TypeDroppedOverride,
+			"manifest %s: the last run had %s, and this run doesn't. The remaining values files change %s",
+			o.Manifest, name, wording.List(o.RevertedKeys[name], maxNames)).In(o.Manifest))
 	}
 	if len(dropped.unchecked) > 0 {
 		findings.Add(plan.Caution(plan.TypeComparison,

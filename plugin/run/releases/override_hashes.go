@@ -61,10 +61,11 @@ func (s Set) newValueHasher(r build.Release) (hash func(key string) string, isKn
 }
 
 // FindDroppedValues judges the overrides of a manifest's recorded releases, if one of them isn't given. For each
-// missing name, it returns the keys that no flag sets now and whose values change. The result lacks the names that
-// can't be judged.
-func (s Set) FindDroppedValues(manifest string, given []string) map[string][]string {
-	dropped := map[string][]string{}
+// missing name, dropped has the keys that no flag sets now and whose values change. It lacks the names that can't be
+// judged. reverted has the changed keys that now get their values from a values file that the last run had too.
+func (s Set) FindDroppedValues(manifest string, given []string) (dropped, reverted map[string][]string) {
+	dropped = map[string][]string{}
+	reverted = map[string][]string{}
 	result, _ := s.findResult(manifest)
 	for _, r := range result.Releases {
 		last, _ := findRendering(s.Records[manifest], r)
@@ -88,8 +89,28 @@ func (s Set) FindDroppedValues(manifest string, given []string) map[string][]str
 			}
 			dropped[name] = append(dropped[name], changed...)
 		}
+		replacing := listReplacingKeys(r, recorded)
+		for _, name := range missing {
+			for _, key := range listChangedKeys(last.Overrides.Hashes[name], hash, replacing) {
+				if !slices.Contains(dropped[name], key) {
+					reverted[name] = append(reverted[name], key)
+				}
+			}
+		}
 	}
-	return dropped
+	return dropped, reverted
+}
+
+// listReplacingKeys returns the keys of --set and of new values files. They replace a missing override on purpose.
+func listReplacingKeys(r build.Release, recorded map[string][]string) (keys []string) {
+	backwards := override.Matcher{LastKeys: r.OverriddenKeys, GivenKeys: recorded}
+	added := backwards.FindMissing(slices.Sorted(maps.Keys(r.OverriddenKeys)), slices.Sorted(maps.Keys(recorded)))
+	for name, own := range r.OverriddenKeys {
+		if override.ParseName(name).Flag != override.FlagValues || slices.Contains(added, name) {
+			keys = append(keys, own...)
+		}
+	}
+	return keys
 }
 
 // listRecordedKeys returns the keys of each override. A run with a selection adds its files to the earlier ones, so the

@@ -2,6 +2,8 @@ package releases
 
 import (
 	"encoding/json"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,6 +54,32 @@ func TestDroppedValuesAreThoseThatChange(t *testing.T) {
 		"another key can't tell":  {otherKey, map[string][]string{}},
 	} {
 		c.now.Records = recorded
-		assert.Equal(t, c.wanted, c.now.FindDroppedValues("web", nil), name)
+		dropped, reverted := c.now.FindDroppedValues("web", nil)
+		assert.Equal(t, c.wanted, dropped, name)
+		assert.Empty(t, reverted, name)
+	}
+}
+
+func TestRemainingFileRevertsADroppedValue(t *testing.T) {
+	const prod = "--values prod.yaml=timeout"
+	const hotfix = "--values hotfix.yaml=timeout"
+	last := newOverriddenSet(map[string]any{"timeout": "60s"}, prod, hotfix)
+	for name, c := range map[string]struct {
+		timeout   string
+		overrides []string
+		wanted    []string
+	}{
+		"forgotten":              {"30s", []string{prod}, []string{"timeout"}},
+		"copied into the file":   {"60s", []string{prod}, nil},
+		"edited":                 {"90s", []string{prod, hotfix}, nil},
+		"replaced by a new file": {"90s", []string{prod, "--values next.yaml=timeout"}, nil},
+		"replaced by --set":      {"90s", []string{prod, "--set timeout=timeout"}, nil},
+	} {
+		now := newOverriddenSet(map[string]any{"timeout": c.timeout}, c.overrides...)
+		now.Records = map[string]*state.Record{"web": {Renderings: last.Renderings("web")}}
+		given := slices.Collect(maps.Keys(now.Results[0].Releases[0].OverriddenKeys))
+		dropped, reverted := now.FindDroppedValues("web", given)
+		assert.Empty(t, dropped["--values hotfix.yaml"], name)
+		assert.Equal(t, c.wanted, reverted["--values hotfix.yaml"], name)
 	}
 }
