@@ -150,6 +150,7 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 	timeout := cfg.Timeout
 	cfg.Timeout = 0 // applied to each attempt instead, because a watch takes longer
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return cleanHeaders{next} })
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return loginSignal{next} })
 	httpClient, err := rest.HTTPClientFor(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("prepare the connection to %s: %w", cfg.Host, err)

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -23,13 +25,17 @@ type credentialPlugin struct {
 	client *Client
 }
 
-func newCredentialPlugin(t *testing.T) credentialPlugin {
+// newCredentialPlugin starts a server, which calls beforeAnswer for each request.
+func newCredentialPlugin(t *testing.T, beforeAnswer ...func()) credentialPlugin {
 	t.Helper()
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("needs sh")
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		assert.Equal(t, "Bearer token", r.Header.Get("Authorization"))
+		for _, step := range beforeAnswer {
+			step()
+		}
 		answerJSON(w, http.StatusOK, configMap("a", nil))
 	}))
 	t.Cleanup(server.Close)
@@ -46,9 +52,17 @@ func newCredentialPlugin(t *testing.T) credentialPlugin {
 	return p
 }
 
-func (p credentialPlugin) logIn() {
-	const session = `{"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential", "status": {"token": "token"}}`
+func (p credentialPlugin) logIn() { p.logInUntil("2999-01-01T00:00:00Z") }
+
+func (p credentialPlugin) logInUntil(expiry string) {
+	session := `{"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential",
+		"status": {"token": "token", "expirationTimestamp": "` + expiry + `"}}`
 	require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, "session"), []byte(session), 0o600))
+}
+
+// readCachedDiscovery sends no request.
+func (p credentialPlugin) readCachedDiscovery() error {
+	return p.client.discover(p.t.Context(), func(context.Context) error { return nil })
 }
 
 func (p credentialPlugin) countStarts() int {
@@ -99,4 +113,42 @@ func TestWritesAlwaysTryToLogIn(t *testing.T) {
 	require.NoError(t, p.send(verbUpdate))
 	require.NoError(t, p.send(verbGet), "the write has ended the pause")
 	assert.Equal(t, 4, p.countStarts())
+}
+
+func TestExpiredCredentialsStartThePluginOnceForEachRequest(t *testing.T) {
+	p := newCredentialPlugin(t)
+	p.logInUntil("2000-01-01T00:00:00Z")
+	for _, v := range []verb{verbGet, verbUpdate, verbGet} {
+		require.NoError(t, p.send(v))
+		require.NoError(t, p.readCachedDiscovery())
+	}
+	assert.Equal(t, 3, p.countStarts())
+}
+
+func TestReadsShareALoginThatEndsDuringTheRun(t *testing.T) {
+	p := newCredentialPlugin(t)
+	p.logInUntil("2000-01-01T00:00:00Z")
+	require.NoError(t, p.send(verbGet))
+	before := p.countStarts()
+
+	require.NoError(t, os.Remove(filepath.Join(p.dir, "session")))
+	p.failManyReads()
+	require.ErrorContains(t, p.readCachedDiscovery(), "getting credentials")
+	assert.Equal(t, before+2, p.countStarts())
+}
+
+func TestRequestsWithACredentialPluginRunSideBySide(t *testing.T) {
+	meeting := make(chan struct{})
+	p := newCredentialPlugin(t, func() {
+		select {
+		case meeting <- struct{}{}:
+		case <-meeting:
+		case <-time.After(time.Minute):
+			t.Error("one request waits for the answer to the other")
+		}
+	})
+	p.logIn()
+	read := func() error { return p.send(verbGet) }
+	require.NoError(t, Together(read, read))
+	assert.Equal(t, 1, p.countStarts())
 }

@@ -321,7 +321,7 @@ func (c *Client) discover(ctx context.Context, attempt func(ctx context.Context)
 			}
 			defer c.limiter.Release()
 		}
-		if err := c.login.check(ctx, false); err != nil {
+		if err := c.login.check(ctx); err != nil {
 			return err
 		}
 		return attempt(ctx)

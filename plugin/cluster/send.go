@@ -84,14 +84,14 @@ func (c *Client) open(ctx context.Context, r *request) (*http.Response, error) {
 	if err := c.throttle.wait(ctx); err != nil {
 		return nil, err
 	}
-	if err := c.login.check(ctx, r.writes()); err != nil {
-		return nil, err
-	}
 	req, err := c.httpRequest(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	resp, err := c.http.Do(req)
+	resp, err := c.login.send(req, r.writes(), c.http.Do)
+	if loginErr, ok := errors.AsType[*connectionError](err); ok {
+		return nil, loginErr
+	}
 	if proxy, ok := errors.AsType[*proxyError](err); ok {
 		c.observe(ctx, r, &http.Response{StatusCode: proxy.code, Header: proxy.header})
 		return nil, proxy
