@@ -89,13 +89,6 @@ func (b Builder) loadFiles(ctx context.Context, m Manifest, files []string) (con
 }
 
 func (b Builder) loadFile(ctx context.Context, m Manifest, file string) (content, error) {
-	info, err := b.Files.Stat(file)
-	if err != nil {
-		return content{}, err
-	}
-	if err := yamlio.CheckSize(info.Size(), yamlio.MaxInputBytes); err != nil {
-		return content{}, fmt.Errorf("read %s: %w", file, err)
-	}
 	data, err := b.Files.ReadFile(file)
 	if err != nil {
 		return content{}, err

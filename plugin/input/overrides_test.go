@@ -1,6 +1,7 @@
 package input
 
 import (
+	"bytes"
 	"crypto/rand"
 	"os"
 	"path/filepath"
@@ -8,20 +9,30 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-func TestOversizedObjectsAreRefused(t *testing.T) {
-	large := filepath.Join(t.TempDir(), "large.yaml")
-	require.NoError(t, os.WriteFile(large, nil, 0o600))
-	require.NoError(t, os.Truncate(large, yamlio.MaxInputBytes+1))
-	for _, path := range []string{large, "-"} {
-		loader := &Loader{Host: host.Host{In: rand.Reader, Streams: &host.Streams{}}} // it never ends
-		_, err := loader.Load(Source{Files: []string{path}})
-		require.ErrorContains(t, err, "the limit is 256 MiB", path)
+func TestOversizedStreamIsRefused(t *testing.T) {
+	loader := &Loader{Host: host.Host{In: rand.Reader, Streams: &host.Streams{}}} // it never ends
+	_, err := loader.Load(Source{Files: []string{"-"}})
+	require.ErrorContains(t, err, "the limit is 256 MiB")
+}
+
+func TestRegularFileMayExceedTheLimitOfAStream(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads a file of 256 MiB")
 	}
+	large := filepath.Join(t.TempDir(), "large.yaml")
+	require.NoError(t, os.WriteFile(large, bytes.Repeat([]byte(" "), yamlio.MaxInputBytes+1), 0o600))
+
+	loader := &Loader{Host: host.Host{Streams: &host.Streams{}}}
+	loaded, err := loader.Load(Source{Files: []string{large}, AllowEmpty: true})
+	require.NoError(t, err)
+	_, err = build.Builder{}.Build(t.Context(), loaded.Manifests[0])
+	require.NoError(t, err)
 }
 
 func TestOversizedValuesAreRefusedUnread(t *testing.T) {

@@ -232,9 +232,6 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 	if info.IsDir() {
 		return false, nil
 	}
-	if err := yamlio.CheckSize(info.Size(), yamlio.MaxInputBytes); err != nil {
-		return false, fmt.Errorf("read -f %s: %w", path, err)
-	}
 	data, err := s.revision.ReadFile(path)
 	if err != nil {
 		return false, fmt.Errorf("read -f %s: %w", path, err)

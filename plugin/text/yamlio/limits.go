@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// MaxInputBytes limits one file or stream with objects. 10,000 usual objects have a tenth of it.
+// MaxInputBytes limits standard input or a pipe, which may never end. 10,000 usual objects have a tenth of it.
 const MaxInputBytes = 256 << 20
 
 // CheckSize returns an error if a file or a stream has more than maxBytes.
