@@ -51,3 +51,22 @@ func TestRefusalHoldsAWholeChainOfExchanges(t *testing.T) {
 		assert.Equal(t, plan.OpRefuse, o.Op, o.Ref.Name)
 	}
 }
+
+func TestPlanNamesTheSecretOfAGiverWithoutPermissionForPods(t *testing.T) {
+	const secret = `---
+{apiVersion: v1, kind: Secret, metadata: {name: tls, namespace: x, ownerReferences: [{apiVersion: v1, kind: Service, name: a, uid: a}]}}`
+	var giver *plan.Object
+	scenario{
+		before:    newObject("v1", "Service", "a", "spec: {ports: [{port: 1}]}"),
+		after:     newObject("v1", "Service", "b", "spec: {ports: [{port: 1}]}"),
+		others:    secret,
+		forbidden: "Pod",
+		adjust: func(p *plan.Plan, settings *handover.Planner) {
+			giver = p.Objects[1]
+			giver.UID = "a"
+			settings.Exchanges = []handover.Exchange{{Giver: giver.Ref, Taker: p.Objects[0], Value: "the port"}}
+		},
+	}.run(t)
+	assert.True(t, giver.Handover.StopsFirst())
+	assert.Contains(t, giver.Findings.Messages(), "deleting it also deletes Secret x/tls")
+}

@@ -50,10 +50,7 @@ func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, 
 	case giver.Strategy.Propagation == metav1.DeletePropagationOrphan, giver.Ref.Namespace == "":
 		return "", nil
 	}
-	owned, err := s.listOwnedSecretsAndPods(ctx, giver)
-	if err != nil {
-		return "", err
-	}
+	owned, listErr := s.listOwnedSecretsAndPods(ctx, giver)
 	for _, ref := range owned {
 		if ref.GroupKind() == kinds.Pod || !kinds.IsBuiltIn(giver.Ref.Group) {
 			return "its deletion would also delete " + ref.Brief(), nil
@@ -64,26 +61,27 @@ func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, 
 		giver.Owned = append(giver.Owned, unnamed...)
 		giver.AddFinding(plan.Note(plan.TypeDeletion, "deleting it also deletes %s", wording.List(unnamed, maxNames)))
 	}
-	return "", nil
+	return "", listErr
 }
 
 func describeLostClaims(o *plan.Object) string {
 	return "its deletion would also delete the PVC " + wording.List(o.NameLostClaims(), maxNames)
 }
 
-// listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a giver.
+// listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a giver. After an error,
+// it returns the objects that it has found so far.
 func (s *search) listOwnedSecretsAndPods(ctx context.Context, giver *plan.Object) (owned []object.Ref, _ error) {
 	roots := view.NewRoots()
 	roots.Add(giver.Ref, giver.UID, giver)
 	for _, kind := range []schema.GroupKind{kinds.Secret, kinds.Pod} {
 		candidates, err := s.Pods.ListMetadata(ctx, kind, giver.Ref.Namespace)
 		if err != nil {
-			return nil, err
+			return owned, err
 		}
 		for _, u := range candidates {
 			owners, _, err := s.view.FindRoots(ctx, u, roots, pods.MaxOwners)
 			if cluster.IsFailedRead(err) { // a forbidden owner is of a kind that other people manage
-				return nil, err
+				return owned, err
 			}
 			if len(owners) > 0 {
 				owned = append(owned, object.Ref{Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()})
