@@ -237,10 +237,9 @@ spec:
 
 	// With an old mapping, the request reaches the server, which refuses it.
 	stale := Mapping{GVR: schema.GroupVersionResource{Group: group, Version: "v1", Resource: "things"}, GVK: schema.GroupVersionKind{Group: group, Version: "v1", Kind: "Thing"}}
-	start := time.Now()
 	_, err = fresh.List(t.Context(), stale, ListOptions{})
 	require.ErrorAs(t, err, &broken)
-	assert.Less(t, time.Since(start), 10*time.Second)
+	assert.NotContains(t, err.Error(), "gave up", "the request isn't repeated until the time limit")
 }
 
 func TestLiveWatch(t *testing.T) {

@@ -386,10 +386,9 @@ spec:
 		return err != nil
 	}, 20*time.Second, 100*time.Millisecond, "v1beta1 is still served")
 	v1 := mustMap(t, c, group, "Old", "v1")
-	start := time.Now()
 	_, err = c.Apply(t.Context(), v1, object("v1"), ApplyOptions{})
 	require.Error(t, err)
 	require.ErrorContains(t, err, "apply Old."+group+" o: ")
 	require.ErrorContains(t, err, "request to convert CR to an invalid group/version: "+group+"/v1beta1")
-	assert.Less(t, time.Since(start), 10*time.Second, "the request isn't repeated, since that doesn't help")
+	assert.NotContains(t, err.Error(), "gave up", "the request isn't repeated, since that doesn't help")
 }

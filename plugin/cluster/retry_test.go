@@ -24,6 +24,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 )
 
 // refusedPattern matches the error for a closed port on Unix and on Windows.
@@ -271,18 +272,26 @@ func TestRetriesAcrossAServerRestart(t *testing.T) {
 	require.NoError(t, (<-back).Close())
 }
 
+// cancellingClock cancels a context when a pause begins. The pause then lasts a minute.
+type cancellingClock struct {
+	clock.RealClock
+	cancel context.CancelFunc
+}
+
+func (c cancellingClock) After(time.Duration) <-chan time.Time {
+	c.cancel()
+	return time.After(time.Minute)
+}
+
 func TestCancelEndsBackOff(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	server := play(func(w http.ResponseWriter, r *http.Request) {
-		time.AfterFunc(time.Second, cancel) // the response must arrive first, also on a busy machine
-		after("20", refuse(429, metav1.StatusReasonTooManyRequests, "later"))(w, r)
-	})
-	c := connectTo(t, server)
+	server := play(after("20", refuse(429, metav1.StatusReasonTooManyRequests, "later")))
+	c := connectTo(t, server, func(o *Options) { o.Clock = cancellingClock{cancel: cancel} })
 	start := time.Now()
 	_, err := c.Get(ctx, configMaps, "default", "a")
 	require.ErrorIs(t, err, context.Canceled)
 	assert.True(t, apierrors.IsTooManyRequests(err), "the error contains the reason for the pause")
-	assert.Less(t, time.Since(start), 10*time.Second)
+	assert.Less(t, time.Since(start), time.Minute)
 	assert.Equal(t, 1, server.count())
 }
 

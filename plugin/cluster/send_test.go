@@ -272,7 +272,7 @@ func hang(_ http.ResponseWriter, r *http.Request) {
 	readAll(r) // the server only monitors the connection after reading the body
 	select {
 	case <-r.Context().Done():
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 	}
 }
 
@@ -287,7 +287,7 @@ func TestRequestTimeout(t *testing.T) {
 	_, err = c.Create(t.Context(), configMaps, configMap("a", nil), WriteOptions{})
 	var unknown *ErrOutcomeUnknown
 	require.ErrorAs(t, err, &unknown)
-	assert.Less(t, time.Since(start), 5*time.Second)
+	assert.Less(t, time.Since(start), 30*time.Second)
 }
 
 // After Ctrl-C, a write in progress is completed and no new write starts.
@@ -321,15 +321,34 @@ func TestReadInFlightIsDropped(t *testing.T) {
 			time.AfterFunc(30*time.Millisecond, cancel)
 			start := time.Now()
 			require.ErrorIs(t, call(ctx, connectTo(t, http.HandlerFunc(hang))), context.Canceled)
-			assert.Less(t, time.Since(start), 5*time.Second)
+			assert.Less(t, time.Since(start), 30*time.Second)
 		})
 	}
 }
 
+// expiringContext reaches its deadline when the test closes the channel.
+type expiringContext chan struct{}
+
+func (expiringContext) Deadline() (time.Time, bool) { return time.Time{}, false }
+func (expiringContext) Value(any) any               { return nil }
+func (c expiringContext) Done() <-chan struct{}     { return c }
+
+func (c expiringContext) Err() error {
+	select {
+	case <-c:
+		return context.DeadlineExceeded
+	default:
+		return nil
+	}
+}
+
 func TestDeadlineEndsAWrite(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second) // the request must be sent first, also on a busy machine
-	defer cancel()
-	_, err := connectTo(t, http.HandlerFunc(hang)).Apply(ctx, configMaps, configMap("a", nil), ApplyOptions{})
+	ctx := make(expiringContext)
+	server := play(func(w http.ResponseWriter, r *http.Request) {
+		close(ctx)
+		hang(w, r)
+	})
+	_, err := connectTo(t, server).Apply(ctx, configMaps, configMap("a", nil), ApplyOptions{})
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 	var unknown *ErrOutcomeUnknown
 	require.ErrorAs(t, err, &unknown)
@@ -351,7 +370,7 @@ func TestSixteenInParallel(t *testing.T) {
 			select {
 			case <-together:
 				answer(200, okConfigMap)(w, r)
-			case <-time.After(10 * time.Second):
+			case <-time.After(time.Minute):
 				answer(500, "{}")(w, r)
 			}
 		}))

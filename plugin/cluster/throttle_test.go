@@ -26,11 +26,10 @@ func TestServerFlowControlDisablesTheThrottle(t *testing.T) {
 
 func TestThrottleWithoutFlowControl(t *testing.T) {
 	th := newThrottle()
-	start := time.Now()
-	for range 300 {
-		require.NoError(t, th.wait(t.Context()))
+	require.NoError(t, th.wait(t.Context()))
+	for range 299 {
+		require.True(t, th.limiter.TryAccept(), "the burst isn't delayed")
 	}
-	assert.Less(t, time.Since(start), 5*time.Second, "the burst isn't delayed")
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	var err error

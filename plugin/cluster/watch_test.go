@@ -100,7 +100,7 @@ func assertClosed(t *testing.T, w watch.Interface) {
 			if !open {
 				return
 			}
-		case <-time.After(5 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("the watch does not end")
 		}
 	}

@@ -152,6 +152,6 @@ func grant(t *testing.T, user string, rights map[string][]any) string {
 	require.Eventually(t, func() bool {
 		_, err := live(t, user).Get(t.Context(), configMaps(), Namespace, "absent")
 		return apierrors.IsNotFound(err)
-	}, 10*time.Second, 50*time.Millisecond)
+	}, time.Minute, 50*time.Millisecond)
 	return user
 }

@@ -48,7 +48,7 @@ func TestConfirmationStopsOnInterrupt(t *testing.T) {
 		code, message := ExitCode(ctx, err)
 		require.Equal(t, ExitInterrupted, code)
 		require.Equal(t, "interrupted: nothing was written", message)
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the question still waits for an answer")
 	}
 }

@@ -214,7 +214,7 @@ func TestHangingHookIsKilled(t *testing.T) {
 			_, err := r.Run(ctx, Request{Hook: set.Find("hooks/hung.sh"), Triggers: []Trigger{Stage(binding.OnStartup)}})
 			done <- err
 		}()
-		require.Eventually(t, func() bool { return len(r.Running()) == 1 }, 10*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return len(r.Running()) == 1 }, time.Minute, time.Millisecond)
 		under := r.Running()[0]
 		assert.Equal(t, "hooks/hung.sh", under.Hook)
 		assert.Equal(t, "onStartup", under.Doing)

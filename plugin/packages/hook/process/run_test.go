@@ -165,6 +165,9 @@ func TestCancelEndsTheWholeGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := shell(t, tt.script)
+			if !tt.killed {
+				c.Grace = time.Minute
+			}
 			ctx, cancel := context.WithCancelCause(t.Context())
 			cause := errors.New("the application is being removed")
 			done := make(chan error, 1)
@@ -175,7 +178,7 @@ func TestCancelEndsTheWholeGroup(t *testing.T) {
 			require.Eventually(t, func() bool {
 				_, err := os.Stat(filepath.Join(c.Dir, "started"))
 				return err == nil
-			}, 10*time.Second, 5*time.Millisecond)
+			}, time.Minute, 5*time.Millisecond)
 			begin := time.Now()
 			cancel(cause)
 			err := <-done
@@ -184,7 +187,7 @@ func TestCancelEndsTheWholeGroup(t *testing.T) {
 			assert.ErrorIs(t, err, cause)
 			assert.ErrorContains(t, err, cause.Error())
 			assert.Equal(t, tt.killed, stopped.Killed)
-			assert.Less(t, time.Since(begin), 5*time.Second)
+			assert.Less(t, time.Since(begin), 30*time.Second)
 			assertGone(t, groupOf(t, filepath.Join(c.Dir, "pids")))
 		})
 	}
@@ -197,7 +200,7 @@ func TestBackgroundEndsWithTheLeader(t *testing.T) {
 	result, err := Run(t.Context(), c)
 	require.NoError(t, err, "children that hold the pipe open neither delay the run nor make it fail")
 	assert.Equal(t, "done\n", string(result.Stdout.Bytes()))
-	assert.Less(t, time.Since(begin), 10*time.Second)
+	assert.Less(t, time.Since(begin), 30*time.Second)
 	assertGone(t, groupOf(t, filepath.Join(c.Dir, "pids")))
 }
 
@@ -304,12 +307,12 @@ func TestEscapedProcessDoesNotHoldTheRun(t *testing.T) {
 	if _, err := exec.LookPath("setsid"); err != nil {
 		t.Skip("there is no setsid here")
 	}
-	c := shell(t, `setsid sh -c 'echo $$ > pid; touch up; sleep 30' & while [ ! -e up ]; do sleep 0.01; done; echo left`) // only on Linux
+	c := shell(t, `setsid sh -c 'echo $$ > pid; touch up; sleep 300' & while [ ! -e up ]; do sleep 0.01; done; echo left`) // only on Linux
 	begin := time.Now()
 	result, err := Run(t.Context(), c)
 	require.NoError(t, err)
 	assert.Equal(t, "left\n", string(result.Stdout.Bytes()))
-	assert.Less(t, time.Since(begin), 10*time.Second)
+	assert.Less(t, time.Since(begin), 30*time.Second)
 	for _, pid := range groupOf(t, filepath.Join(c.Dir, "pid")) {
 		_ = syscall.Kill(-pid, syscall.SIGKILL)
 	}

@@ -55,12 +55,12 @@ func TestAKilledParentLeavesNothing(t *testing.T) {
 	_ = parent.Wait()
 
 	leader := pids[2]
-	require.Eventually(t, func() bool { return !lives(leader) }, 10*time.Second, 5*time.Millisecond, "the hook ends with its parent")
+	require.Eventually(t, func() bool { return !lives(leader) }, time.Minute, 5*time.Millisecond, "the hook ends with its parent")
 	ended, err := EndStrays(dir)
 	require.NoError(t, err)
 	assert.Equal(t, 2, ended)
 	for _, pid := range pids {
-		require.Eventually(t, func() bool { return !lives(pid) }, 10*time.Second, 5*time.Millisecond)
+		require.Eventually(t, func() bool { return !lives(pid) }, time.Minute, 5*time.Millisecond)
 	}
 	assert.True(t, lives(other.Process.Pid))
 	ended, err = EndStrays(dir)

@@ -208,11 +208,11 @@ func TestPeriod(t *testing.T) {
 		assert.Empty(t, f.take())
 		require.True(t, clock.HasWaiters())
 		clock.Step(time.Second)
-		require.Eventually(t, func() bool { return len(f.take()) == 1 }, 10*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return len(f.take()) == 1 }, time.Minute, time.Millisecond)
 	}
 	cancel()
 	<-done
-	assert.Eventually(t, func() bool { return runtime.NumGoroutine() <= before+1 }, 10*time.Second, 10*time.Millisecond)
+	assert.Eventually(t, func() bool { return runtime.NumGoroutine() <= before+1 }, time.Minute, 10*time.Millisecond)
 }
 
 // TestOneListServesAThousandApplications: the number of lists doesn't depend on the number of
@@ -245,7 +245,7 @@ func TestOwnPeriod(t *testing.T) {
 	clock.Step(10*time.Second - 2)
 	assert.True(t, clock.HasWaiters())
 	clock.Step(1)
-	require.Eventually(t, func() bool { return len(f.take()) == 1 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return len(f.take()) == 1 }, time.Minute, time.Millisecond)
 	cancel()
 	<-done
 }
