@@ -271,7 +271,12 @@ func endWatch(t *step, s *subject) {
 		t.reopen(s)
 		s.latest = s.watch.live
 		s.podReason = last.cause
-		t.failWithCause(s, s.scrub(strings.TrimSuffix(last.fault+"; "+last.cause, "; ")))
+		reason := s.scrub(strings.TrimSuffix(last.fault+"; "+last.cause, "; "))
+		if s.watch.readFailures >= maxReadFailures { // it may have recovered since the last look that worked
+			t.failAtLimit(s, reason)
+		} else {
+			t.failWithCause(s, reason)
+		}
 		return
 	}
 	if last.lacksAnswer {

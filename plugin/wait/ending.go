@@ -73,13 +73,13 @@ func (t *step) leave(s *subject) {
 func (t *step) timeOut(s *subject, limit time.Duration) {
 	switch {
 	case s.IsDeleted:
-		t.failWithCause(s, fmt.Sprintf("not deleted after %s: %s", limit, s.describe()))
+		t.failAtLimit(s, fmt.Sprintf("not deleted after %s: %s", limit, s.describe()))
 	case s.isInconclusive(t.now):
 		t.endUnconfirmed(s)
 	case s.mayStayUnready() && s.decideBefore(t.now).State != readiness.Ready:
 		t.tolerate(s, s.describe())
 	default:
-		t.failWithCause(s, fmt.Sprintf("not ready after %s: %s", limit, s.describe()))
+		t.failAtLimit(s, fmt.Sprintf("not ready after %s: %s", limit, s.describe()))
 	}
 }
 
@@ -164,12 +164,8 @@ func (t *step) failOverwritten(s *subject) {
 }
 
 // failWithCause asks for the conditions, events and logs about a failure, and then fails the object with them. reason
-// is masked. If the object can't be read, reason is about an earlier state, and isn't reported.
+// is masked.
 func (t *step) failWithCause(s *subject, reason string) {
-	if err := s.sight.findError(t.now); err != nil {
-		t.failUnknown(s, err)
-		return
-	}
 	s.state = explaining
 	s.failure = reason
 	t.hasFailure = true

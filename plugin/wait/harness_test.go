@@ -26,6 +26,8 @@ type harness struct {
 	log, reasons []string
 	// isSilent is set if a Read gets no answer.
 	isSilent bool
+	// failedLook is the answer to a Look if it has an error.
+	failedLook Sight
 	// explanations counts the requests for the cause of a failure.
 	explanations int
 }
@@ -79,10 +81,19 @@ func (h *harness) answer(request Request) {
 	case Look:
 		var sights Sights
 		for _, query := range r.Queries {
-			sights = append(sights, Sight{Live: parse(h.t, h.live), Pods: h.listPods(query)})
+			sights = append(sights, h.look(query))
 		}
 		h.send(sights)
 	}
+}
+
+func (h *harness) look(query PodQuery) Sight {
+	if h.failedLook.Err == nil {
+		return Sight{Live: parse(h.t, h.live), Pods: h.listPods(query)}
+	}
+	found := h.failedLook
+	found.Pods = Pods{ID: query.ID}
+	return found
 }
 
 func (h *harness) listPods(query PodQuery) Pods {

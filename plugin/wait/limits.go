@@ -59,7 +59,7 @@ func judgeIdle(t *step, s *subject, found LastEvent) {
 	if found.Err != nil {
 		reason += "; its events can't be read: " + t.DescribeError(s.Planned, found.Err)
 	}
-	t.failWithCause(s, reason)
+	t.failAtLimit(s, reason)
 }
 
 // countFailures applies the failure limit to each Pod of a workload, and notes their activity. A sum over
@@ -84,6 +84,6 @@ func limitFailures(t *step, s *subject, failures int) {
 	limit := s.Planned.Strategy.FailuresAllowed
 	if limit != nil && s.state == waiting && failures > *limit {
 		t.failWithCause(s, fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
-			failures, *limit, s.describe()))
+			failures, *limit, s.describeLastState()))
 	}
 }

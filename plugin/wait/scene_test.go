@@ -35,6 +35,7 @@ type event struct {
 	at         time.Duration
 	live, pods string
 	input      Input
+	failedLook Sight
 }
 
 func checkScenes(t *testing.T, scenes map[string]scene) {
@@ -79,6 +80,7 @@ func (s scene) play(t *testing.T) *harness {
 	for _, e := range s.events {
 		h.runUntil(e.at)
 		h.pods = cmp.Or(e.pods, h.pods)
+		h.failedLook = e.failedLook
 		if e.live != "" {
 			h.live = e.live
 			h.send(Seen{Live: parse(t, e.live)})

@@ -29,7 +29,7 @@ func checkStuck(t *step, s *subject, troubles []readiness.Trouble) {
 		text = "its Pods " + lasting.Fault.Text
 	}
 	if t.Stuck == FailIfStuck {
-		t.failWithCause(s, text+": "+s.describe())
+		t.failWithCause(s, text+": "+s.describeLastState())
 		return
 	}
 	text += fmt.Sprintf(". Unless they recover, the run only waits for the timeout of %s. apply --fail-fast ends a run at this point",

@@ -72,6 +72,11 @@ func (s *subject) describe() string {
 	if s.sight.err != nil {
 		return s.describeFailedRead(s.sight.err)
 	}
+	return s.describeLastState()
+}
+
+// describeLastState is describe for the last state that the run has read.
+func (s *subject) describeLastState() string {
 	if s.podReason == "" {
 		return s.scrub(s.reason)
 	}

@@ -69,9 +69,15 @@ func (t *step) noteFailedRead(s *subject, read Unreadable) {
 	}
 }
 
-// failUnknown ends a wait whose time is up while its object can't be read. It looks for no cause.
-func (t *step) failUnknown(s *subject, readErr error) {
-	reason := fmt.Sprintf("%v after %s: %s", ErrUnknown, t.since(s.begun).Round(time.Second), s.describeFailedRead(readErr))
+// failAtLimit ends a wait whose time is up. If the object can't be read, reason is about an earlier state, so the
+// result is unknown.
+func (t *step) failAtLimit(s *subject, reason string) {
+	readErr := s.sight.findError(t.now)
+	if readErr == nil {
+		t.failWithCause(s, reason)
+		return
+	}
+	unknown := fmt.Sprintf("%v after %s: %s", ErrUnknown, t.since(s.begun).Round(time.Second), s.describeFailedRead(readErr))
 	t.report(s, Report{Type: Failing})
-	t.end(s, Report{Type: Failed, Reason: reason, Err: errors.Join(ErrUnknown, readErr)})
+	t.end(s, Report{Type: Failed, Reason: unknown, Err: errors.Join(ErrUnknown, readErr)})
 }

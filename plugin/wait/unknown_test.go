@@ -28,3 +28,31 @@ func TestUnknownIsNotUnready(t *testing.T) {
 		},
 	})
 }
+
+func TestFailedReadKeepsAKnownCrash(t *testing.T) {
+	const second = time.Second
+	unready := deployment(1, 0)
+	down := errors.New("connection refused")
+	crashThen := func(look Sight) []event {
+		return []event{
+			{at: second, live: deployment(1, 1), pods: pod(1, backOff)},
+			{at: 5 * second, input: Confirm{}},
+			{at: 8 * second, failedLook: look},
+		}
+	}
+	checkScenes(t, map[string]scene{
+		"with --fail-fast": {
+			answer: unready, policy: Policy{Stuck: FailIfStuck}, isSilent: true,
+			events: []event{{pods: pod(3, backOff)}, {at: second, input: Unreadable{Err: down}}},
+			wanted: "3s failed", reason: "a Pod is in trouble",
+		},
+		"after it was ready": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Sight{Err: errors.New("expired")}),
+			wanted: "1s ready, 5s doubted, 9s note, 9s reopened, 9s failed, 9s confirmed", reason: "its new Pods keep crashing",
+		},
+		"it may have recovered during a long outage": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Sight{Err: down, IsTemporary: true}),
+			wanted: "1s ready, 5s doubted, 5m5s reopened, 5m5s failed, 5m5s confirmed", reason: "the result is unknown",
+		},
+	})
+}
