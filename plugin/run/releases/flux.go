@@ -1,6 +1,7 @@
 package releases
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -79,8 +80,13 @@ func (s Set) isFluxActive(ctx context.Context, flux helm.Controller) (bool, erro
 
 // describe returns one finding, or none.
 func (o fluxOwner) describe(isActive bool, readErr error) plan.Findings {
-	suspend := shell.NewCommand("flux suspend helmrelease", o.Name, "-n", o.Namespace)
+	suspend := shell.NewCommand("flux suspend helmrelease", o.Name, "-n", cmp.Or(o.Namespace, "NAMESPACE"))
 	switch {
+	case o.isTakenOver && cluster.IsFailedRead(readErr) && o.Namespace != "":
+		f := plan.NotChecked(plan.TypeActiveFlux, "manifest %s: not checked: whether %s would undo the takeover: %v",
+			o.manifest, o.Controller, readErr).In(o.manifest)
+		f.HasFailed = true
+		return plan.Findings{f}
 	case isActive && o.isTakenOver:
 		return plan.Findings{plan.Warning(plan.TypeActiveFlux,
 			"manifest %s: %s is active, and will undo the takeover. Before you apply, suspend Flux: %s",
