@@ -10,8 +10,9 @@ import (
 // The values of an application have settings such as authMode and tokenURL beside passwords. Debugging needs them,
 // so a name only decides alone if it ends with a secret word.
 
-// secretNameEnd matches the rest of a name after its secret word, as in password, tokens and secretKey.
-var secretNameEnd = regexp.MustCompile(`(?i)^(w(or)?d|phrase)?s?([_-]?key)?\d*$`)
+// secretNameEnd matches the rest of a name after its secret word, as in password, tokens, secretKey, passwordHash
+// and the header Authorization.
+var secretNameEnd = regexp.MustCompile(`(?i)^(w(or)?d|phrase|orization)?s?([_-]?(key|hash))?\d*$`)
 
 // HideNamed returns a copy of an application's values in which the texts with secret names are hidden. It also hides
 // private keys, and the passwords of URLs.
