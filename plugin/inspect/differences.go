@@ -82,7 +82,8 @@ func (r *Set) addDifferences(ctx context.Context, l look, m *facts.ManifestStatu
 	var rollbacks cluster.Cache[int, string]
 	for i, o := range troubled {
 		if r.differences[o.Key].cause != found[i].cause {
-			found[i].rollback = r.suggestRollback(ctx, m.Record, found[i].Result, &rollbacks)
+			created := listCreated(found, found[i].Repair.RollbackTo)
+			found[i].rollback = r.suggestRollback(ctx, m.Record, found[i].Result, created, &rollbacks)
 		}
 		r.differences[o.Key] = found[i]
 		o.Differences = found[i].Differences
@@ -93,14 +94,25 @@ func (r *Set) addDifferences(ctx context.Context, l look, m *facts.ManifestStatu
 	}
 }
 
+// listCreated returns the objects that are newer than a revision. Each workload only knows those of its own namespace,
+// but one rollback serves all workloads.
+func listCreated(all []foundDifferences, revision int) (created []object.Ref) {
+	for _, found := range all {
+		if found.Repair.RollbackTo == revision {
+			created = append(created, found.Repair.Created...)
+		}
+	}
+	return created
+}
+
 // suggestRollback returns "" if the result asks for no rollback, or if it is unknown what else must return.
-func (r *Set) suggestRollback(ctx context.Context, rec *state.Record, found difference.Result, known *cluster.Cache[int, string]) string {
+func (r *Set) suggestRollback(ctx context.Context, rec *state.Record, found difference.Result, created []object.Ref, known *cluster.Cache[int, string]) string {
 	repair := found.Repair
 	if repair.RollbackTo == 0 {
 		return ""
 	}
 	command, err := known.Get(repair.RollbackTo, func() (string, error) {
-		return r.source.SuggestRollback(ctx, rec, repair.RollbackTo, repair.Created)
+		return r.source.SuggestRollback(ctx, rec, repair.RollbackTo, created)
 	})
 	if err != nil {
 		found.Differences.NotChecked = append(found.Differences.NotChecked, rollback.UnreadSeries)
