@@ -81,7 +81,7 @@ func TestArgumentsNameTheManifest(t *testing.T) {
 	for _, command := range []string{"diff", "plan", "apply", "build", "check", "chart list", "state list", "state diff", "state drift", "state sync"} {
 		assert.ErrorContains(t, runLine(t, append(strings.Fields(command), "web", "-f", "x")...), "manifest=[web].", command)
 	}
-	for _, command := range []string{"status", "logs", "rollback", "destroy", "state forget"} {
+	for _, command := range []string{"status", "logs", "rollback", "destroy", "state forget", "packages render", "packages values"} {
 		assert.ErrorContains(t, runLine(t, append(strings.Fields(command), "")...), "an argument is empty", command)
 	}
 }

@@ -88,6 +88,9 @@ func (t *translation) addHelmDiffFlag(f typedFlag) bool {
 	switch {
 	case f.name == "--debug", isOurs && !hasTheirMeaning:
 		return false
+	case theirs.ours != "" && theirs.takesValue && !f.hasValue: // perhaps an unset variable
+		t.omit(f, "use "+theirs.ours+" with a value")
+		t.isUnclear = true
 	case theirs.ours != "":
 		if theirs.ours != f.name {
 			t.answer(f.name, "use "+theirs.ours)

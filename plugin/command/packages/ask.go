@@ -282,13 +282,10 @@ func namedArg(env *cli.Env, args []string, flag string) (string, error) {
 	return "", nil
 }
 
-// atMostName accepts at most one argument. An empty one, as from an unset variable, must not count as none.
+// atMostName accepts at most one argument.
 func atMostName(_ *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return fmt.Errorf("wanted at most one argument, %s, found %d", nameUsage, len(args))
-	}
-	if len(args) == 1 && args[0] == "" {
-		return fmt.Errorf(`application name: wanted %s, found ""`, nameUsage)
 	}
 	return nil
 }

@@ -194,13 +194,3 @@ func TestCommandsHaveHelpAndConsistentFlags(t *testing.T) {
 	visit(New(env, engine))
 	assert.Len(t, usage, 6)
 }
-
-func TestEmptyApplicationNameDoesNotSelectTheLocalPackage(t *testing.T) {
-	env, _ := testEnv("", "demo")
-	for _, cmd := range []*cobra.Command{newRender(env), newValues(env)} {
-		cmd.SetArgs([]string{""})
-		cmd.SetOut(env.Out)
-		cmd.SetErr(env.ErrOut)
-		assert.ErrorContains(t, cmd.ExecuteContext(t.Context()), "application name: wanted", cmd.Name())
-	}
-}
