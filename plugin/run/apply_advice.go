@@ -63,7 +63,7 @@ func (a *Apply) advise(ctx context.Context, tx *transaction, err error) (next Ne
 		next.Notes = []string{"A saved plan accepts no further flag. To override a refusal, save a new plan with that flag."}
 	case a.own.Atomic, !a.mayWrite(), host.IsRefused(ctx, err), len(next.Restarts) > 0:
 	case isResultUnknown(tx.outcome):
-		next.Notes = []string{"No object is known to have failed. When the cluster answers again, run the same command to finish the run."}
+		next.Notes = []string{"No object is known to have failed. Once the error is resolved, run the same command to finish the run."}
 	default:
 		next.Rollbacks, next.Notes = a.planned.suggestRollbacks(ctx, tx)
 	}

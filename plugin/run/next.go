@@ -18,7 +18,7 @@ func (conn *connection) needsAdvice(ctx context.Context, err error) bool {
 	return err != nil && ctx.Err() == nil && !conn.loaded.File.IsBuiltIn
 }
 
-// isResultUnknown reports whether a run has only failed because it has lost the cluster, so its release may be good.
+// isResultUnknown reports whether a run has only failed to read its objects or to save its record, so its release may be good.
 func isResultUnknown(outcome apply.Result) bool {
 	var failures []error
 	for _, o := range outcome.Objects {

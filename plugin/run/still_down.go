@@ -24,12 +24,7 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 	for _, o := range candidates {
 		entries = append(entries, state.Entry{Key: o.Key})
 	}
-	written := sets.New[object.Ref]()
-	for _, o := range outcome.Objects {
-		if o.Written {
-			written.Insert(o.Ref)
-		}
-	}
+	written := sets.KeySet(outcome.FindWritten())
 	scrub := c.Plan.NewReasonScrubber()
 	live, err := c.conn.readLive(ctx, entries)
 	for _, o := range candidates {
