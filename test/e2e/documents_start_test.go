@@ -20,7 +20,8 @@ exit 1`
 
 	stopDev = `kill "$(cat dev.pid)"
 for try in $(seq 600); do kill -0 "$(cat dev.pid)" 2>/dev/null || break; sleep 0.2; done
-same '' "$(kubectl get deployments -n sandbox -o name)"
+deployments=$(kubectl get deployments -n sandbox -o name)
+same '' "$deployments"
 same fast "$(kubectl get configmap settings -n "$NAMESPACE" -o 'jsonpath={.data.mode}{.metadata.annotations.version}')"
 `
 )

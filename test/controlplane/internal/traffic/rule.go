@@ -72,7 +72,7 @@ func (r Rule) Validate() error {
 	case actions > 1:
 		return errors.New("a rule can have only one of a status, a cut and a kill")
 	case actions == 0 && r.Delay.Duration == 0 && r.HoldFile == "":
-		return errors.New("a rule needs a status, a cut, a kill or a delay")
+		return errors.New("a rule needs a status, a cut, a kill, a delay or a hold")
 	case r.HoldFile != "" && !filepath.IsAbs(r.HoldFile):
 		return fmt.Errorf("hold %q: want an absolute path", r.HoldFile)
 	case r.Status != 0 && !slices.Contains(statuses(), r.Status):
