@@ -38,7 +38,7 @@ func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
 		"warning (any warning), drift (overwritten live changes), added (fields that people added), "+
 		"older-commit (files older than the deployed ones), hidden-tag (a changed image that --keep-images ignores), or none. "+
-		"You can also name a type of warning: "+strings.Join(slices.Concat(effects.Types(), plan.ListWarningTypes()), ", ")+
+		"You can also name a type of warning or note: "+strings.Join(slices.Concat(effects.Types(), plan.ListWarningTypes()), ", ")+
 		". To turn off one type, write it like --fail-on=-data"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
 		flags.Briefly("Exit with 3, before any write, on findings such as warning, drift or older-commit"))

@@ -99,6 +99,6 @@ const recordNamespaceFlag = "record-namespace"
 // AddRecordNamespaceFlag adds the flag of a command that uses records.
 func AddRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
 	flags.For(cmd).StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
-		"Store the record in this namespace. All its objects must be in that namespace too (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
+		"Store the record beside the objects, which must all be in this namespace (default $TAZUNA_RECORD_NAMESPACE or spec.recordNamespace; without them, records are in the namespace tazuna)",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
 }

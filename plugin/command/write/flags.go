@@ -57,7 +57,7 @@ func (o *Options) AddFlags(cmd *cobra.Command) {
 	r := &o.Run
 	cli.AddYesFlag(cmd, &r.Agreed)
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute,
-		"Time limit for each object to be accepted, and then to be ready or deleted",
+		"Time limit for the write of each object, and again for the wait until it is ready or deleted",
 		flags.Waiting, flags.KeptInUndo, flags.InShortHelp("apply", "destroy"))
 	f.IntVar(&r.Requests, "concurrency", cluster.DefaultMaxRequests, "Maximum number of parallel requests", flags.Waiting, flags.NotInUndo)
 	o.progress.addFlags(cmd, &o.View.Output)
