@@ -191,8 +191,8 @@ func TestHelmListOfAllReleasesKeepsTheNextFlag(t *testing.T) {
 
 func TestFlagThatLacksItsValueGetsNoCommandToCopy(t *testing.T) {
 	for line, want := range map[string]string{
-		"uninstall web --kube-context":            "use --context with a value",
-		"diff upgrade web ./chart --kube-context": "use --context with a value",
+		"uninstall web --kube-context":   "use --context with a value",
+		"diff upgrade web ./c --version": "use --chart-version with a value",
 		"delete -y -a":                   "use --manifest with a value",
 		"upgrade web repo/web --version": "use --chart-version with a value",
 	} {
