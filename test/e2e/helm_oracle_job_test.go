@@ -188,6 +188,9 @@ type riskyUpgrade struct {
 	// want is the reason that stops the job. With isOnlyClientSide or isOnlyServerSide, the other method passes.
 	want                               string
 	isOnlyClientSide, isOnlyServerSide bool
+	// needsLegacyWait is for a hook that replaces an object with a finalizer. Helm 4's default wait may end before
+	// that object is deleted. Helm then applies the hook to the old object, and fails when it disappears.
+	needsLegacyWait bool
 }
 
 const riskyFunctions = `release() { helm upgrade --install $NAMESPACE $CHART --server-side=$METHOD --set "${1:-mode=a}" --timeout 1m; }
@@ -225,8 +228,8 @@ func listRiskyUpgrades() map[string]riskyUpgrade {
 		"CRD with its object":  {history: "release", values: "crd=true,queue=v1", want: helmFails},
 		"PVC":                  {history: "release pvc.is=true", values: "mode=b", want: deletesData},
 		"kept PVC":             {history: "release pvc.is=true; kubectl annotate pvc data helm.sh/resource-policy=keep", values: "mode=b"},
-		"PVC of a hook":        {history: "release pvc.hook=pre-install", values: "pvc.hook=pre-upgrade", want: deletesData},
-		"PVC becomes a hook":   {history: "release pvc.keep=true", values: "pvc.hook=post-upgrade,pvc.keep=true", want: deletesData},
+		"PVC of a hook":        {history: "release pvc.hook=pre-install", values: "pvc.hook=pre-upgrade", want: deletesData, needsLegacyWait: true},
+		"PVC becomes a hook":   {history: "release pvc.keep=true", values: "pvc.hook=post-upgrade,pvc.keep=true", want: deletesData, needsLegacyWait: true},
 		"Namespace with a PVC": {history: "release namespace=true," + keptPVC, values: "mode=b", want: deletesData},
 		"empty Namespace":      {history: "release namespace=true", values: "mode=b"},
 		"CRD with objects":     {history: "release crd=true" + addQueue, values: "mode=b", want: deletesData},
@@ -268,8 +271,12 @@ func (u riskyUpgrade) play(t *testing.T, s site, isServerSide string) {
 	require.Zero(t, code, out)
 
 	flags := []string{"--set", u.values}
+	upgrade := append([]string{"upgrade", p.namespace, p.chart, "--timeout", "1m"}, flags...)
+	if u.needsLegacyWait {
+		upgrade = append(upgrade, "--wait=legacy")
+	}
 	reasons, _ := p.checkGuideJob(t, append(flags, "--lenient"), func() result {
-		return p.run(t, p.env(), "helm", append([]string{"upgrade", p.namespace, p.chart, "--timeout", "1m"}, flags...)...)
+		return p.run(t, p.env(), "helm", upgrade...)
 	})
 	passes := (u.isOnlyClientSide && isServerSide == "true") || (u.isOnlyServerSide && isServerSide == "false")
 	if passes || u.want == "" {
