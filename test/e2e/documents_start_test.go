@@ -13,7 +13,7 @@ kubectl tazuna apply web -k overlays/prod -n $NAMESPACE --yes
 `
 
 	// startDev leaves packages dev running. The time limit ends it if the test fails before stopDev.
-	startDev = `time-limit 5m sh -c 'echo $$ >dev.pid; exec kubectl-tazuna packages dev blog -n sandbox --instance test' >dev.log 2>&1 &
+	startDev = `time-limit 5m sh -c 'echo $$ >dev.pid; exec kubectl-tazuna packages dev blog -n sandbox --instance my-blog' >dev.log 2>&1 &
 for try in $(seq 600); do grep -q 'revision 1 is applied' dev.log && exit 0; sleep 0.2; done
 cat dev.log
 exit 1`
@@ -36,7 +36,7 @@ func startReaders() map[string]reader {
 				"oci://registry.example.com/cache", "./chart --dry-run",
 				"kubectl tazuna history", secondRelease + "kubectl tazuna history",
 				"-n shop", "-n $NAMESPACE",
-				"kubectl tazuna packages dev blog -n sandbox --instance test", startDev,
+				"kubectl tazuna packages dev blog -n sandbox --instance my-blog", startDev,
 			},
 			skip:  map[string]string{"make ": "CI runs the make targets", "export PATH": "the tests have the program on their PATH"},
 			later: stopDev,
