@@ -43,13 +43,15 @@ func DifferenceLines(d *facts.Differences) []string {
 func nameDifference(d facts.Difference) string { return cmp.Or(d.Path, d.Kind+" "+d.Name) }
 
 func describeValues(d facts.Difference) string {
+	before := cmp.Or(d.ShownBefore, d.Before)
+	after := cmp.Or(d.ShownAfter, d.After)
 	switch {
 	case len(d.Keys) > 0:
 		return wording.List(d.Keys, maxDifferentKeys)
-	case d.Before != "" && d.After != "":
-		return d.Before + " → " + d.After
+	case before != "" && after != "":
+		return before + " → " + after
 	}
-	return d.Before + d.After
+	return before + after
 }
 
 func describeAction(d facts.Difference) string {

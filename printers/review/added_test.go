@@ -46,14 +46,14 @@ func TestPrintDrift(t *testing.T) {
 		{Object: report.Object{Kind: "Secret", Namespace: "shop", Name: "login"}, Unknown: "it can't be read"},
 	}}}}, printers.Options{Out: &out}))
 	assert.Equal(t, `Manifest shop
-~ ConfigMap shop/settings          3 fields drifted
+~ ConfigMap shop/settings  3 fields drifted
   * data.conf (- applied, + live)  drift: kubectl-edit
       - applied
       + live
-  * data.mode                      applied: fast, live: slow  drift: kubectl-edit
-  * data.size                      applied: 3, live: `+printers.NotSet+`  drift: field deleted, author unknown
-- Namespace old                    deleted since the last apply
-? Secret shop/login                not checked
+  * data.mode  applied: fast, live: slow  drift: kubectl-edit
+  * data.size  applied: 3, live: `+printers.NotSet+`  drift: field deleted, author unknown
+- Namespace old  deleted since the last apply
+? Secret shop/login  not checked
     it can't be read
 
 1 object drifted, 1 object missing, 1 object not checked, the comparison is incomplete. Context: prod

@@ -30,15 +30,16 @@ type Block struct {
 // set, equal changes and warnings are shown once, and fullView names the key that lists all objects.
 func ListBlocks(r *report.Plan, options printers.Options, fullView string) []Block {
 	o := newLayout(r, options)
-	o.fullView = fullView
-	entries := o.entries(r)
-	if fullView != "" {
-		entries = o.share(entries)
+	var entries []*entry
+	if fullView == "" {
+		entries = o.groupEach(o.entries(r))
+	} else {
+		o.fullView = fullView
+		entries = urgentFirst(o.group(o.entries(r)))
 	}
-	o = o.alignedFor(entries...)
-	blocks := o.listFindingBlocks(r)
+	blocks := o.listFindingBlocks(r, fullView != "")
 	for _, e := range entries {
-		blocks = append(blocks, o.newBlock(e.topic(), append(o.headLines(e), o.itemLines(e)...)))
+		blocks = append(blocks, o.paintBlock(e.topic(), o.entryLines(e)))
 	}
 	return blocks
 }
@@ -53,25 +54,25 @@ func (e *entry) topic() Topic {
 	switch {
 	case isHook && len(e.object.LostClaims) == 0: // each apply replaces it
 		return TopicNew
-	case e.attention >= attentionLoss:
+	case e.attention >= attentionLostField:
 		return TopicLoss
-	case e.attention == attentionNew:
+	case e.attention <= attentionNew:
 		return TopicNew
 	}
 	return TopicChange
 }
 
-func (o layout) listFindingBlocks(r *report.Plan) []Block {
+func (o layout) listFindingBlocks(r *report.Plan, foldsEffects bool) []Block {
 	var blocks []Block
 	add := func(topic Topic, line styled) {
-		blocks = append(blocks, o.newBlock(topic, line.wrap(o.TerminalColumns(), itemIndent)))
+		blocks = append(blocks, o.paintBlock(topic, line.wrap(o.TerminalColumns(), itemIndent)))
 	}
 	var folded []plan.Finding
 	for _, f := range slices.Concat(o.effects, r.Remarks) {
 		isWarning := f.Weight() == plan.SeverityWarning
 		text := o.Names.Shorten(printers.CleanCell(f.Message))
 		switch {
-		case isWarning && f.IsEffect && o.fullView != "":
+		case isWarning && f.IsEffect && foldsEffects:
 			folded = append(folded, f)
 		case isWarning:
 			add(TopicWarning, as(styleBad, string(printers.MarkProblem)+" "+text))
@@ -87,7 +88,7 @@ func (o layout) listFindingBlocks(r *report.Plan) []Block {
 	return blocks
 }
 
-func (o layout) newBlock(topic Topic, lines []styled) Block {
+func (o layout) paintBlock(topic Topic, lines []styled) Block {
 	paint := printers.NewPalette(o.Color)
 	block := Block{Topic: topic}
 	for _, line := range lines {

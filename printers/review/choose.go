@@ -46,16 +46,17 @@ func Choose(
 type chooser struct {
 	o              layout
 	choices        []Choice
-	entries        []entry
+	entries        []*entry
 	cursor, height int
 	accepted       bool
 }
 
 func newChooser(choices []Choice, o printers.Options) *chooser {
-	m := &chooser{o: layout{Options: o}, choices: slices.Clone(choices), height: 24}
+	m := &chooser{o: layout{Options: o, fullView: textView}, choices: slices.Clone(choices), height: 24}
 	for _, c := range choices {
 		m.entries = append(m.entries, m.o.describeObject(c.Object))
 	}
+	m.o.groupEach(m.entries)
 	return m
 }
 
@@ -111,7 +112,7 @@ func (m *chooser) View() tea.View {
 	for i := first; i < min(first+m.page(), len(m.choices)); i++ {
 		lines = append(lines, m.row(i))
 	}
-	lines = append(append(lines, nil), m.o.ownItemLines(m.entries[m.cursor])...)
+	lines = append(append(lines, nil), m.o.itemLines(m.entries[m.cursor].items)...)
 	room := max(m.height-1, 3)
 	if len(lines) > room+1 {
 		lines = append(lines[:room], as(styleNote, fmt.Sprintf("    and %d more lines", len(lines)-room)))
@@ -127,7 +128,7 @@ func (m *chooser) View() tea.View {
 func (m *chooser) row(i int) styled {
 	cursor := "  "
 	box := "[x] "
-	e := m.entries[i]
+	e := m.entries[i].withCount()
 	if i == m.cursor {
 		cursor = "> "
 	}

@@ -48,6 +48,7 @@ func PrintDrift(d Drift, options printers.Options) error {
 		for _, object := range m.Objects {
 			g.entries = append(g.entries, o.driftEntry(object))
 		}
+		o.groupEach(g.entries)
 		for _, note := range m.Notes {
 			g.notes = append(g.notes, "note: "+printers.CleanCell(note))
 		}
@@ -61,8 +62,8 @@ func PrintDrift(d Drift, options printers.Options) error {
 	return p.Flush()
 }
 
-func (o layout) driftEntry(r DriftedObject) entry {
-	e := entry{title: o.newTitle(printers.MarkUpdate, r.Object)}
+func (o layout) driftEntry(r DriftedObject) *entry {
+	e := &entry{title: o.newTitle(printers.MarkUpdate, r.Object)}
 	switch {
 	case r.Unknown != "":
 		e.title = o.newTitle(printers.MarkUnknown, r.Object)
@@ -72,8 +73,9 @@ func (o layout) driftEntry(r DriftedObject) entry {
 		e.title = o.newTitle(printers.MarkDelete, r.Object)
 		e.facts = as(styleOld, "deleted since the last apply")
 	default:
+		labels := newLabeler(r.Object)
 		for _, c := range r.Changes() {
-			e.items = append(e.items, o.driftItem(r.Object, c))
+			e.items = append(e.items, o.driftItem(labels, c))
 		}
 		e.facts = as(styleDrift, wording.Count(len(e.items), "field")+" drifted")
 		e.remark(styleBad, r.ReasonBesidesConflicts())
@@ -82,8 +84,9 @@ func (o layout) driftEntry(r DriftedObject) entry {
 }
 
 // driftItem names both values. An arrow could mean the edit as well as its correction.
-func (o layout) driftItem(r report.Object, c report.Change) item {
-	it := o.describeChange(r, c)
+func (o layout) driftItem(labels labeler, change report.Change) item {
+	it := o.describeChange(labels, change)
+	c := it.change
 	live, applied := formatValues(c)
 	if !c.Before.OK {
 		live = printers.NotSet
@@ -97,7 +100,7 @@ func (o layout) driftItem(r report.Object, c report.Change) item {
 	case both.width() <= o.TerminalColumns()-valueIndent && !isMultiline(c.Before) && !isMultiline(c.After):
 		it.brief = both
 	default:
-		it.label += " (- applied, + live)"
+		it.label = it.label.with(" (- applied, + live)")
 		it.brief = nil
 		it.asLines = true
 		it.change.Before = c.After

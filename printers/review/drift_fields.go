@@ -12,7 +12,8 @@ type DriftedField struct{ Path, Authors string }
 func ListDriftedFields(o report.Object, options printers.Options) []DriftedField {
 	var out []DriftedField
 	for _, c := range o.Changes() {
-		out = append(out, DriftedField{shortenPath(c.Path, o.Kind), layout{Options: options}.authors(c.Difference.Authors)})
+		path := newKindLabeler(o.Kind).newLabel(c.Path).String()
+		out = append(out, DriftedField{path, layout{Options: options}.authors(c.Difference.Authors)})
 	}
 	return out
 }

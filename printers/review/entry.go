@@ -2,274 +2,210 @@ package review
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/duration"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 const (
-	definitionKind = "CustomResourceDefinition"
 	// maxWaits limits the awaited objects in the first line of an entry.
 	maxWaits = 2
+	// maxNewPermissions limits the rows of a new role, since a first installation has many.
+	maxNewPermissions = 8
 )
 
 // attention orders the entries of a review by how closely a reviewer should read them.
 type attention int
 
 const (
-	attentionNew attention = iota
+	// attentionMinor is for version labels, and for the counted changes of CRDs.
+	attentionMinor attention = iota
+	attentionNew
 	attentionChange
-	attentionShared
+	// attentionMajor is for restarts, images and permissions.
+	attentionMajor
 	attentionDrift
+	attentionLostField
 	attentionLoss
 	attentionRefusal
 )
 
-// entry is one object of a review, or the changes that several objects share.
+// entry is one object of a review, or a block of several objects with the same changes.
 type entry struct {
-	// object is empty for shared changes.
+	// object is empty for a block, which has members instead.
 	object       report.Object
+	members      []*entry
 	title, facts styled
 	attention    attention
 	items        []item
-	drift        int
-	// restartedPods is 0 if their number is unknown. isRecreate is set if they stop before the new ones start.
-	restartedPods int
-	isRecreate    bool
+	minor        minorCounts
+	// changes and drift are the numbers of changed and of drifted fields.
+	changes, drift int
+	// restart is zero if the number of Pods and the strategy are unknown.
+	restart plan.Finding
 }
 
-// item is a changed field of an entry. Without a label, it is only a remark.
-type item struct {
-	label  string
-	change report.Change
-	// brief replaces the values.
-	brief  styled
-	remark piece
-	// asLines shows the values as removed and added lines, even if they fit on one line.
-	asLines bool
-	// shareable says that it may be shown once for all objects that have it.
-	shareable bool
-	// folds is the number of changes that the item stands for, or 0 for an ordinary item.
-	folds int
-}
-
-// describeObject describes one object.
-func (o layout) describeObject(r report.Object) entry {
-	e := entry{object: r}
+// describeObject describes one object, with all its changes.
+func (o layout) describeObject(r report.Object) *entry {
 	changes := r.Changes()
-	descriptions := 0
+	e := &entry{object: r, changes: len(changes)}
+	e.restart = o.restarts[e.ref()]
+	e.items, e.minor = o.describeChanges(r, changes)
 	for _, c := range changes {
 		if c.Difference.Verdict == plan.VerdictDrift {
 			e.drift++
 		}
-		if r.Kind == definitionKind && isDescription(c) && c.IsRoutine() && !deprecates(c) {
-			descriptions++
-			continue
-		}
-		e.items = append(e.items, o.describeChange(r, c))
 	}
-	if descriptions > 0 {
-		e.remark(styleNote, wording.Count(descriptions, "description")+" changed (--view text shows them)")
+	o.head(e)
+	if o.ShowIgnored {
+		o.addIgnored(e)
 	}
-	for _, d := range r.Hidden {
-		if o.ShowIgnored {
-			e.items = append(e.items, item{
-				label:  printers.CleanCell(strings.TrimPrefix(d.Path, ".")),
-				remark: piece{"ignored: " + printers.CleanCell(cmp.Or(d.Because, o.Comment(d))), styleNote},
-				brief:  unstyled("files: " + printers.OneLine(d.HasDesired, d.Desired) + ", live: " + printers.OneLine(d.HasLive, d.Live)),
-			})
-		}
+	if e.showsMainFacts() {
+		o.addPermissions(e)
 	}
-	o.head(&e, changes)
-	if len(r.HookEvents) > 0 {
-		e.addFact(printers.DescribeHook(r))
-	}
-	o.addPredecessor(&e)
+	o.addPredecessor(e)
 	e.advise()
 	return e
 }
 
+func (e *entry) ref() object.Ref {
+	return printers.NewRef(e.object.APIVersion, e.object.Kind, e.object.Namespace, e.object.Name)
+}
+
+func (e *entry) isBlock() bool { return e.members != nil }
+
+// listObjects returns the members of a block, or else the entry itself.
+func (e *entry) listObjects() []*entry {
+	if e.isBlock() {
+		return e.members
+	}
+	return []*entry{e}
+}
+
+// needsOwnLine reports whether the first line of an entry has facts that no block would show.
+func (e *entry) needsOwnLine() bool {
+	r := e.object
+	return r.Op != plan.OpUpdate || e.changes == 0 || len(r.HookEvents) > 0 || r.Predecessor != nil || describeWaits(r.WaitsFor) != ""
+}
+
+// isRedundant reports whether blocks say all about an object.
+func (e *entry) isRedundant() bool { return len(e.items) == 0 && !e.needsOwnLine() }
+
 // addFact appends a text to the first line of an entry.
-func (e *entry) addFact(text string) {
-	if slices.ContainsFunc(e.facts, func(p piece) bool { return p.Text != "" }) {
-		text = ", " + text
-	}
-	e.facts = append(e.facts, piece{Text: text})
-}
-
-func isDescription(c report.Change) bool {
-	path := formatPath(c.Path)
-	return strings.HasSuffix(path, ".description") && strings.Contains(path, ".openAPIV3Schema.") &&
-		!strings.HasSuffix(path, ".properties.description") && !strings.Contains(path, ".default.")
-}
-
-// deprecates reports whether a text newly calls its field deprecated.
-func deprecates(c report.Change) bool {
-	says := func(side fields.Value) bool {
-		return strings.Contains(strings.ToLower(fmt.Sprint(side.V)), "deprecated")
-	}
-	return says(c.After) && !says(c.Before)
-}
-
-func (o layout) describeChange(r report.Object, c report.Change) item {
-	it := item{
-		label:     shortenPath(c.Path, r.Kind),
-		change:    c,
-		remark:    o.remarkOn(c.Difference),
-		shareable: r.Op == plan.OpUpdate && c.IsRoutine(),
-	}
-	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
-		it.label = strings.TrimSuffix(it.label, ".value")
-	}
-	if isCiphertext(r, c) {
-		it.brief = describeCiphertext(c)
-	}
-	if c.Difference.Added && !c.After.OK { // the section of added fields has the value
-		it.brief = as(styleOld, "- added by hand")
-	}
-	if c.Reordered {
-		it.label += ", order"
-	}
-	if o.Explain && c.Difference.Because != "" {
-		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+printers.CleanCell(c.Difference.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
-	}
-	n := len(c.Path)
-	if r.Kind == definitionKind && c.Before.OK != c.After.OK && n > 1 && c.Path[n-2].Name == "properties" {
-		it.brief = as(styleNew, "+ field")
-		if c.Before.OK {
-			it.brief = as(styleOld, "- field")
-		}
-	}
-	return it
-}
-
-// isCiphertext reports whether a change is about the encrypted values of a SealedSecret. Each has hundreds of random characters.
-func isCiphertext(r report.Object, c report.Change) bool {
-	return r.Kind == "SealedSecret" && len(c.Path) >= 2 && c.Path[0].Name == "spec" && c.Path[1].Name == "encryptedData"
-}
-
-func describeCiphertext(c report.Change) styled {
+func (e *entry) addFact(s style, text string) {
 	switch {
-	case !c.Before.OK:
-		return as(styleNew, "+ (encrypted)")
-	case !c.After.OK:
-		return as(styleOld, "- (encrypted)")
+	case text == "":
+	case len(e.facts) == 0:
+		e.facts = as(s, text)
+	default:
+		e.facts = append(e.facts, piece{Text: ", "}, piece{text, s})
 	}
-	return as(styleUpdate, "changed (encrypted)")
 }
 
-// remarkOn returns a remark with the facts that the values of a change don't show.
-func (o layout) remarkOn(d plan.Difference) piece {
-	switch d.Verdict {
-	case plan.VerdictDrift:
-		return piece{"drift: " + cmp.Or(o.authors(d.Authors), printers.DescribeUnknownAuthor(d)), styleDrift}
-	case plan.VerdictConflict:
-		return piece{"conflict: owner " + cmp.Or(o.authors(d.Authors), "unknown"), styleBad}
-	case plan.VerdictImmutable:
-		return piece{"immutable", styleBad}
-	case plan.VerdictChange:
-		if o.DescribeForeignAuthors(d) != "" {
-			return piece{"live value set by " + printers.FormatManagers(d.Authors), styleNote}
-		}
+// addRow appends a row of names or counts.
+func (e *entry) addRow(row styled) { e.items = append(e.items, item{brief: row}) }
+
+// withCount returns the entry for a screen that has only its first line.
+func (e *entry) withCount() *entry {
+	out := *e
+	out.items = nil
+	hasCount := e.object.Op == plan.OpUpdate || (e.object.Predecessor != nil && !e.object.Missing)
+	if hasCount {
+		out.facts = unstyled(wording.Count(e.changes, "change"))
 	}
-	return piece{o.Comment(d), styleNote}
+	if hasCount && len(e.facts) > 0 {
+		out.facts = slices.Concat(out.facts, unstyled(", "), e.facts)
+	}
+	return &out
 }
 
-// authors names managers with the age of their last write.
-func (o layout) authors(all []compare.Author) string {
-	var parts []string
-	for _, a := range all {
-		text := printers.FormatAuthor(a)
-		if a.Time != nil {
-			text += ", " + duration.ShortHumanDuration(max(o.Now.Sub(*a.Time), 0)) + " ago"
-		}
-		parts = append(parts, text)
+func (o layout) addIgnored(e *entry) {
+	for _, d := range e.object.Hidden {
+		e.items = append(e.items, item{
+			label:  label{{text: printers.CleanCell(d.Path)}},
+			remark: piece{"ignored: " + printers.CleanCell(cmp.Or(d.Because, o.Comment(d))), styleNote},
+			brief:  unstyled("files: " + printers.OneLine(d.HasDesired, d.Desired) + ", live: " + printers.OneLine(d.HasLive, d.Live)),
+		})
 	}
-	return strings.Join(parts, "; ")
+}
+
+// addPermissions lists what a new role allows.
+func (o layout) addPermissions(e *entry) {
+	all := e.object.ListPermissions()
+	shown := all[:min(len(all), maxNewPermissions)]
+	items, _ := o.describeChanges(e.object, shown)
+	e.items = append(e.items, items...)
+	if more := len(all) - len(shown); more > 0 {
+		e.remark(styleNote, "and "+wording.Count(more, "more rule")+" ("+o.fullView+" shows them)")
+	}
 }
 
 func (o layout) newTitle(m printers.Mark, r report.Object) styled {
 	return styled{markPiece(m), {" " + o.Names.Object(printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)), styleName}}
 }
 
-// describeRestart returns a part of a heading. restart is zero if the plan has no such effect.
-func describeRestart(restart plan.Finding) string {
-	switch {
-	case !restart.IsRecreate:
-		return cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")
-	case restart.RestartedPods == 0:
-		return "stops its Pods first (Recreate)"
-	}
-	return "stops " + wording.Count(restart.RestartedPods, "Pod") + " first (Recreate)"
-}
-
 // head sets the first line of an entry.
-func (o layout) head(e *entry, changes []report.Change) {
+func (o layout) head(e *entry) {
 	r := e.object
 	e.title = o.newTitle(printers.MarkForOp(r.Op), r)
-	set := func(a attention, facts styled) {
+	o.describeOperation(e)
+	if e.drift > 0 {
+		e.attention = max(e.attention, attentionDrift)
+		e.addFact(styleDrift, wording.Count(e.drift, "field")+" drifted")
+	}
+	if r.Op == plan.OpUpdate && slices.ContainsFunc(e.items, item.restartsPods) {
+		e.addFact("", describeRestart(e.restart))
+	}
+	if r.Op == plan.OpUpdate && conflicts(r) > 0 {
+		e.attention = attentionDrift
+		e.addFact(styleBad, "overwrites "+wording.Count(conflicts(r), "conflict"))
+	}
+	e.addFact("", describeWaits(r.WaitsFor))
+	if len(r.HookEvents) > 0 {
+		e.addFact("", printers.DescribeHook(r))
+	}
+}
+
+func (o layout) describeOperation(e *entry) {
+	r := e.object
+	set := func(a attention, s style, fact string) {
 		e.attention = a
-		e.facts = facts
+		e.addFact(s, fact)
 	}
-	switch r.Op {
-	case plan.OpCreate:
-		set(attentionNew, unstyled(describeNew(r)))
-		if r.Missing {
-			e.attention = attentionDrift
-			e.facts = as(styleDrift, printers.MissingNote)
-		}
-	case plan.OpUpdate:
-		set(attentionChange, unstyled(wording.Count(len(changes), "change")))
-		e.countDrift(" (%d drifted)")
-		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
-			restart := o.restarts[printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)]
-			e.restartedPods = restart.RestartedPods
-			e.isRecreate = restart.IsRecreate
-			e.facts = append(e.facts, piece{Text: ", " + describeRestart(restart)})
-		}
-		n := conflicts(r)
-		if n > 0 {
-			e.attention = attentionDrift
-			e.facts = append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
-		}
-	case plan.OpAdopt:
-		set(attentionNew, unstyled("to adopt, no value changes"))
-	case plan.OpReplace:
-		set(attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
-	case plan.OpDelete:
-		set(attentionLoss, as(styleOld, "no longer in the files"))
-		if o.Destroys {
-			e.facts = nil
-		}
-	case plan.OpRefuse, plan.OpBlocked:
-		set(attentionRefusal, as(styleBad, "refused"))
-		if conflicts(r) > 0 {
-			e.facts[0].Text += ": " + wording.Count(conflicts(r), "conflict")
-		}
-	case plan.OpError:
-		set(attentionRefusal, as(styleBad, "failed"))
-	case plan.OpExists:
-		set(attentionNew, unstyled("missing: the run waits until it is created"))
-	case plan.OpSkip:
-		set(attentionChange, unstyled("differs, but is never updated"))
+	switch {
+	case r.Op == plan.OpCreate && r.Missing:
+		set(attentionDrift, styleDrift, printers.MissingNote)
+	case r.Op == plan.OpCreate && r.Predecessor == nil:
+		set(attentionNew, "", describeNew(r))
+	case r.Op == plan.OpCreate, r.Op == plan.OpUpdate:
+		set(attentionChange, "", "")
+	case r.Op == plan.OpAdopt:
+		set(attentionNew, "", "to adopt, no value changes")
+	case r.Op == plan.OpReplace:
+		set(attentionLoss, styleReplace, "replaced: "+describeLoss(r))
+	case r.Op == plan.OpDelete && o.Destroys:
+		set(attentionLoss, "", "")
+	case r.Op == plan.OpDelete:
+		set(attentionLoss, styleOld, "no longer in the files")
+	case (r.Op == plan.OpRefuse || r.Op == plan.OpBlocked) && conflicts(r) > 0:
+		set(attentionRefusal, styleBad, "refused: "+wording.Count(conflicts(r), "conflict"))
+	case r.Op == plan.OpRefuse, r.Op == plan.OpBlocked:
+		set(attentionRefusal, styleBad, "refused")
+	case r.Op == plan.OpError:
+		set(attentionRefusal, styleBad, "failed")
+	case r.Op == plan.OpExists:
+		set(attentionNew, "", "missing: the run waits until it is created")
+	case r.Op == plan.OpSkip:
+		set(attentionChange, "", "differs, but is never updated")
+	case r.Predecessor != nil:
+		set(attentionChange, "", "used again")
 	default:
-		set(attentionChange, unstyled("unchanged"))
-	}
-	if r.Op != plan.OpUpdate {
-		e.countDrift(", %d drifted")
-	}
-	text := describeWaits(r.WaitsFor)
-	if text != "" {
-		e.addFact(text)
+		set(attentionChange, "", "unchanged")
 	}
 }
 
@@ -291,14 +227,6 @@ func describeWaits(all []report.Wait) string {
 		return ""
 	}
 	return "after " + wording.List(texts, maxWaits)
-}
-
-// countDrift adds the number of drifted fields to the first line, if there are any.
-func (e *entry) countDrift(format string) {
-	if e.drift > 0 {
-		e.attention = max(e.attention, attentionDrift)
-		e.facts = append(e.facts, piece{fmt.Sprintf(format, e.drift), styleDrift})
-	}
 }
 
 // advise adds the reason of a refusal with its solutions, and the notes of the plan.
@@ -328,7 +256,7 @@ func (e *entry) advise() {
 		e.remark(styleNote, "not verified by the server: "+r.Unverified)
 	}
 	for i := first; i < len(e.items); i++ {
-		e.items[i].shareable = e.attention < attentionLoss
+		e.items[i].isShareable = e.attention < attentionLoss
 	}
 }
 

@@ -1,15 +1,11 @@
 package review
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
-
-// digest would take the room of the name and the tag of an image.
-var digest = regexp.MustCompile(`@sha256:[0-9a-f]{64}`)
 
 // describeNew describes a new object in a few words.
 func describeNew(r report.Object) string {
@@ -20,17 +16,16 @@ func describeNew(r report.Object) string {
 			continue
 		}
 		var texts []string
-		seen := map[string]bool{}
 		for _, v := range f.Values {
-			text := flow(v)
-			if !seen[text] {
-				seen[text] = true
-				texts = append(texts, text)
-			}
+			texts = append(texts, limitLength(flow(v)))
 		}
-		facts = append(facts, strings.TrimPrefix(f.Label+" ", " ")+strings.Join(texts, ", "))
+		values := strings.Join(wording.ShortenHashes(removeRepeats(texts)...), ", ")
+		if !f.IsImage {
+			values = limitLength(values)
+		}
+		facts = append(facts, strings.TrimPrefix(f.Label+" ", " ")+values)
 	}
-	return limitLength(digest.ReplaceAllString(strings.Join(facts, ", "), "@…"))
+	return strings.Join(facts, ", ")
 }
 
 // describeLoss says what a replacement deletes.

@@ -50,10 +50,12 @@ type pageEntry struct {
 	Drift, Open             bool
 	Title, Facts            styled
 	Lines, Text             []styled
+	// IsFirstOfRest marks the start of the objects that have no entry in the changes view.
+	IsFirstOfRest bool
 }
 
-// HTML prints a plan as one page that makes no requests. Every object has all its changes there,
-// and the lines of the text view.
+// HTML prints a plan as one page that makes no requests. It has the entries of the changes view,
+// and for every object the lines of the text view.
 func HTML(r *report.Plan, options printers.Options) error {
 	t, err := template.New("page").Parse(pageTemplate)
 	if err != nil {
@@ -87,43 +89,46 @@ func HTML(r *report.Plan, options printers.Options) error {
 	return out.Flush()
 }
 
-// pageEntries unfolds the objects that have changes of their own.
+// pageEntries returns the entries of the changes view. The objects that only blocks name follow, folded, so that
+// links, filters and the search find every object.
 func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
-	entries := o.entries(r)
-	open := map[string]bool{}
-	for _, e := range o.share(entries) {
-		open[anchor(e.object)] = len(e.items) > 0
-		if e.attention == attentionShared {
-			entries = append(entries, e)
-		}
-	}
+	all := o.entries(r)
+	grouped := urgentFirst(o.group(all))
 	var out []pageEntry
-	for _, e := range urgentFirst(entries) {
-		r := e.object
-		shown := pageEntry{
-			ID:    anchor(r),
-			Open:  open[anchor(r)],
-			Drift: e.drift > 0 || r.Missing,
-			Title: e.title,
-			Facts: e.facts,
-			Lines: o.ownItemLines(e),
-		}
-		if shown.ID != "" {
-			shown.Op = printers.HeadingWord(r)
-			shown.Kind = printers.CleanCell(r.Kind)
-			shown.Namespace = cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
-		}
-		var err error
-		shown.Text, err = yamlLines(r)
+	for i, e := range append(grouped, subtract(all, grouped)...) {
+		shown, err := o.newPageEntry(e)
 		if err != nil {
-			return nil, fmt.Errorf("print %s: %w", printers.ObjectTitle(r), err)
+			return nil, err
 		}
+		shown.IsFirstOfRest = i == len(grouped)
 		out = append(out, shown)
 	}
+	var added []pageEntry
 	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
-		out = append(out, pageEntry{Open: true, Drift: true, Title: as(styleDrift, s.Title), Lines: o.addedLines(s)})
+		added = append(added, pageEntry{Open: true, Drift: true, Title: as(styleDrift, s.Title), Lines: o.addedLines(s)})
 	}
-	return out, nil
+	return slices.Insert(out, len(grouped), added...), nil
+}
+
+func (o layout) newPageEntry(e *entry) (pageEntry, error) {
+	r := e.object
+	shown := pageEntry{
+		Open:  len(e.items) > 0,
+		Drift: e.drift > 0 || r.Missing,
+		Title: e.title,
+		Facts: e.facts,
+		Lines: o.itemLines(e.items),
+	}
+	if e.isBlock() {
+		return shown, nil
+	}
+	shown.ID = anchor(r)
+	shown.Op = printers.HeadingWord(r)
+	shown.Kind = printers.CleanCell(r.Kind)
+	shown.Namespace = cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
+	var err error
+	shown.Text, err = yamlLines(r)
+	return shown, err
 }
 
 // anchor identifies an object in links.
@@ -134,6 +139,9 @@ func anchor(r report.Object) string {
 // yamlLines returns the changed lines of an object's YAML with their context.
 func yamlLines(r report.Object) ([]styled, error) {
 	before, after, err := printers.EncodePair(r)
+	if err != nil {
+		return nil, fmt.Errorf("print %s: %w", printers.ObjectTitle(r), err)
+	}
 	styles := map[printers.RowKind]style{printers.RowRemoved: styleOld, printers.RowAdded: styleNew}
 	var out []styled
 	for _, line := range printers.NewRows(before.Lines, after.Lines, linediff.Compare(before.Lines, after.Lines), printers.DefaultContext) {
@@ -143,7 +151,7 @@ func yamlLines(r report.Object) ([]styled, error) {
 		}
 		out = append(out, as(styles[line.Kind], text))
 	}
-	return out, err
+	return out, nil
 }
 
 func distinct(entries []pageEntry, value func(pageEntry) string) []string {

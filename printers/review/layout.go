@@ -1,13 +1,13 @@
 package review
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -16,27 +16,26 @@ const (
 	itemIndent  = printers.DetailIndent
 	valueIndent = itemIndent + gap
 	gap         = printers.Gap
-	// maxColumn keeps values near their labels on a wide terminal.
-	maxColumn = 64
-	// minWrappedFacts is the narrowest column in which wrapped facts are easy to read.
-	minWrappedFacts = 40
 )
+
+// textView shows every line of a plan.
+const textView = "--view text"
 
 // layout lays out the entries of a review.
 type layout struct {
 	printers.Options
-	// column is where facts and values start. See alignedFor.
-	column int
+	// keepsLines is set for a comment, where the second row of a changed line would look like context.
+	keepsLines bool
 	// restarts has the effects that the line of their object shows, and effects the others.
 	restarts map[object.Ref]plan.Finding
 	effects  []plan.Finding
-	// fullView is the flag or key that lists the objects of a shared change.
+	// fullView is the flag or key that shows all that the view only counts.
 	fullView string
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}, fullView: "--view text"}
+	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}, fullView: textView}
 	hasLine := map[object.Ref]bool{}
 	for _, shown := range r.Objects {
 		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {
@@ -53,116 +52,73 @@ func newLayout(r *report.Plan, o printers.Options) layout {
 	return l
 }
 
-// row has the widths of the parts of a line.
-type row struct{ label, value, remark int }
-
-// measureRows counts the rows of each size.
-func (o layout) measureRows(entries []entry) map[row]int {
-	rows := map[row]int{}
-	for _, e := range entries {
-		facts := e.facts.width()
-		if e.hasCuttableFacts() {
-			facts = min(facts, wordContext)
-		}
-		rows[row{label: e.title.width(), value: facts}]++
-		for _, it := range e.items {
-			if it.label == "" {
-				continue
-			}
-			r := row{itemIndent + unstyled(it.label).width(), o.inlineValue(it).width(), styled{it.remark}.width()}
-			if r.value == 0 { // the remark takes the place of the value
-				r.value = r.remark
-				r.remark = 0
-			}
-			rows[r]++
-		}
-	}
-	return rows
-}
-
-// alignedFor returns a layout with one column for the facts and values of all entries. It takes the
-// column that needs the fewest additional lines.
-func (o layout) alignedFor(entries ...entry) layout {
-	rows := o.measureRows(entries)
-	columns := o.TerminalColumns()
-	fewest := math.MaxInt
-	for column := valueIndent; column <= min(columns*2/3, maxColumn); column++ {
-		lines := 0
-		for r, n := range rows {
-			if r.value > 0 && (r.label+gap > column || column+r.value > columns) {
-				lines += 2 * n // a value outside the column is worse than a remark on its own line
-			}
-			if r.value > 0 && r.remark > 0 && column+r.value+gap+r.remark > columns {
-				lines += n
-			}
-		}
-		if lines < fewest {
-			o.column = column
-			fewest = lines
-		}
-	}
-	return o
-}
-
-// beside puts two texts on one line, the second one at a column or after a gap. If they don't fit,
-// the second text gets its own line.
-func (o layout) beside(left, right styled, column int) []styled {
-	columns := o.TerminalColumns()
-	start := max(column, left.width()+gap)
-	if right.width() > 0 && start+right.width() <= columns {
-		return []styled{slices.Concat(left, blanks(start-left.width()), right)}
-	}
-	return append(left.split(columns, valueIndent), o.below(right)...)
-}
-
-// below shows a text on its own line, in the column if it fits there.
-func (o layout) below(text styled) []styled {
+// beside puts a text after the last of some rows. If it only fits on a row of its own, it gets one.
+func beside(rows []styled, text styled, columns int) []styled {
 	if text.width() == 0 {
-		return nil
+		return rows
 	}
-	indent := valueIndent
-	if o.column+text.width() <= o.TerminalColumns() {
-		indent = o.column
+	last := len(rows) - 1
+	joined := slices.Concat(rows[last], blanks(gap), text)
+	if joined.width() > columns && valueIndent+text.width() <= columns {
+		return append(rows, append(blanks(valueIndent), text...))
 	}
-	return append(blanks(indent), text...).wrap(o.TerminalColumns(), valueIndent)
+	return append(rows[:last], joined.fill(columns, valueIndent)...)
 }
 
-// hasCuttableFacts reports whether the entry is a new object, which takes one line. The subjects of
-// a binding aren't cut.
-func (e *entry) hasCuttableFacts() bool {
-	return e.showsMainFacts() && e.object.After["subjects"] == nil
-}
+func (o layout) entryLines(e *entry) []styled { return append(o.headLines(e), o.itemLines(e.items)...) }
 
 // headLines shows the name and the facts of an entry.
-func (o layout) headLines(e entry) []styled {
-	roomBeside := o.TerminalColumns() - max(e.title.width()+gap, o.column)
-	if e.hasCuttableFacts() && roomBeside >= wordContext {
-		e.facts = unstyled(printers.MiddleCut(e.facts.String(), roomBeside))
-	}
-	room := o.TerminalColumns() - o.column
-	if e.facts.width() <= room || e.title.width()+gap > o.column || room < minWrappedFacts {
-		return o.beside(e.title, e.facts, o.column)
-	}
-	return slices.Concat(e.title, blanks(o.column-e.title.width()), e.facts).wrap(o.TerminalColumns(), o.column)
+func (o layout) headLines(e *entry) []styled {
+	return beside(e.title.fill(o.TerminalColumns(), valueIndent), e.facts, o.TerminalColumns())
 }
 
-// itemLines shows the items of an entry.
-func (o layout) itemLines(e entry) []styled {
+// itemLines shows items with their places. One row of places is a heading or a remark, and several follow the items.
+func (o layout) itemLines(items []item) []styled {
 	var out []styled
-	for _, it := range e.items {
-		if it.label == "" {
-			it.remark.Text = o.Names.Shorten(it.remark.Text)
-			out = append(out, append(blanks(itemIndent), it.remark).wrap(o.TerminalColumns(), valueIndent)...)
-			continue
+	var previous item
+	for i, it := range items {
+		switch {
+		case it.hasHeading && previous.hasHeading && slices.Equal(it.where, previous.where):
+		case it.hasHeading && len(it.where) == 1:
+			out = append(out, o.placeLines(gap, it.where[0]+":")...)
+		case it.hasHeading:
+			out = append(out, o.placeLines(gap, "in the places below:")...)
+		case len(it.where) == 1:
+			it.addRemark("(" + it.where[0] + ")")
 		}
-		out = append(out, o.fieldLines(it, append(it.marker(), piece{Text: it.label}))...)
+		out = append(out, o.ownLines(it, previous)...)
+		endsSection := !it.hasHeading || i == len(items)-1 || !slices.Equal(it.where, items[i+1].where)
+		if len(it.where) > 1 && endsSection {
+			out = append(out, o.placeLines(valueIndent, it.where...)...)
+		}
+		previous = it
 	}
 	return out
 }
 
-// ownItemLines shows the items of an entry that stands alone.
-func (o layout) ownItemLines(e entry) []styled {
-	return o.alignedFor(entry{items: e.items}).itemLines(e)
+func (o layout) placeLines(indent int, rows ...string) []styled {
+	var out []styled
+	for _, row := range rows {
+		out = append(out, append(blanks(indent), piece{row, styleNote}).fill(o.TerminalColumns(), valueIndent+gap)...)
+	}
+	return out
+}
+
+func (o layout) ownLines(it, previous item) []styled {
+	switch {
+	case it.isField():
+		return o.fieldLines(it, it.continues(previous))
+	case it.brief != nil:
+		return append(blanks(itemIndent), it.brief...).fill(o.TerminalColumns(), valueIndent)
+	}
+	remark := piece{o.Names.Shorten(it.remark.Text), it.remark.Style}
+	return append(blanks(itemIndent), remark).wrap(o.TerminalColumns(), valueIndent)
+}
+
+// continues reports whether two items are plain parts of the same text. The second one then needs no label.
+func (it item) continues(previous item) bool {
+	isPlain := func(it item) bool { return it.hunk != nil && len(it.hunk.lines) > 0 && it.remark.Text == "" }
+	return isPlain(it) && isPlain(previous) && slices.Equal(it.where, previous.where) && it.label.String() == previous.label.String()
 }
 
 // marker is the indentation of a field. Drift and conflicts have a symbol in it.
@@ -176,39 +132,45 @@ func (it item) marker() styled {
 	return blanks(itemIndent)
 }
 
-// inlineValue returns the change of an item on one line, or nil.
-func (o layout) inlineValue(it item) styled {
-	if it.brief != nil || it.asLines {
-		return it.brief
+// fieldLines shows a change after its label, or as removed and added lines below it.
+func (o layout) fieldLines(it item, isContinued bool) []styled {
+	columns := o.TerminalColumns()
+	head := append(it.marker(), it.label.styled()...)
+	value := it.brief
+	if value == nil && it.hunk == nil && !it.asLines {
+		value = formatInline(it.change, columns-valueIndent)
 	}
-	return formatInline(it.change, o.TerminalColumns()-valueIndent)
+	if value != nil {
+		rows := beside(head.fill(columns, valueIndent), value, columns)
+		if o.keepsLines && valueIndent+value.width() > columns {
+			rows = []styled{slices.Concat(head, blanks(gap), value)}
+		}
+		return beside(rows, styled{it.remark}, columns)
+	}
+	switch {
+	case it.hunk == nil || len(it.hunk.lines) == 0 || !o.LineNumbers:
+	case isContinued:
+		head = append(blanks(itemIndent), piece{Text: "… " + describeLines(it.hunk.lines)})
+	default:
+		head = append(head, piece{Text: ", " + describeLines(it.hunk.lines)})
+	}
+	return append(beside(head.fill(columns, valueIndent), styled{it.remark}, columns), o.hunkLines(it)...)
 }
 
-// fieldLines shows a change beside its path, below it, or as removed and added lines.
-func (o layout) fieldLines(it item, label styled) []styled {
-	remark := styled{it.remark}
-	value := o.inlineValue(it)
-	if value != nil {
-		out := o.beside(label, value, o.column)
-		if label.width()+gap > o.column {
-			out = append(label.split(o.TerminalColumns(), valueIndent), o.below(value)...)
-		}
-		if remark.width() == 0 {
-			return out
-		}
-		last := len(out) - 1
-		return append(out[:last], o.beside(out[last], remark, 0)...)
+// hunkLines shows the part of a text that an item has, or else its whole values.
+func (o layout) hunkLines(it item) []styled {
+	h := it.hunk
+	if h == nil {
+		a, b := splitLines(it.change)
+		h = &hunk{rows: printers.NewRows(a, b, linediff.Compare(a, b), -1)}
+	}
+	limit := o.TerminalColumns()
+	if o.keepsLines {
+		limit = math.MaxInt
 	}
 	var out []styled
-	for _, h := range formatHunks(it.change, o.TerminalColumns()-valueIndent-gap, o.Context) {
-		head := label
-		if o.LineNumbers && isMultiline(it.change.Before) && it.change.After.OK {
-			head = slices.Concat(label, unstyled(fmt.Sprintf(", line %d", h.line)))
-		}
-		out = append(out, o.beside(head, remark, o.column)...)
-		for _, line := range h.lines {
-			out = append(out, append(blanks(valueIndent), line...).split(o.TerminalColumns(), valueIndent+2*gap)...)
-		}
+	for _, line := range h.format(o.TerminalColumns() - valueIndent - gap) {
+		out = append(out, append(blanks(valueIndent), line...).fill(limit, valueIndent+2*gap)...)
 	}
 	return out
 }

@@ -2,12 +2,9 @@ package review
 
 import (
 	"cmp"
-	"fmt"
 	"html"
-	"math"
 	"regexp"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -23,17 +20,25 @@ const (
 	leastFolded = 600
 	// markdownColumns fit into a comment without scrolling.
 	markdownColumns = 100
-	// maxUnfoldedLines is the size of a small plan, which a comment shows unfolded.
-	maxUnfoldedLines = 50
+	// maxSummaryColumns has room for the images of a large Pod.
+	maxSummaryColumns = 2000
+	// maxUnfoldedLines is the number of lines that a comment shows without a click, besides losses and refusals.
+	maxUnfoldedLines = 100
+	// maxUnfoldedContent is the size of a plan whose new objects show their YAML without a click.
+	maxUnfoldedContent = 50
 )
 
 // fold is a part of a comment. Without lines it has nothing to unfold.
 type fold struct {
 	summary string
 	lines   []string
-	// content is the YAML of a new object. It only gets the room that the lines of all parts leave.
-	content []string
 	open    bool
+	// content is the YAML of new objects. It only gets the room that the lines of all parts leave.
+	content       []string
+	isContentOpen bool
+	// isUrgent is set for a loss or a refusal. Its first essentialBytes are cut last.
+	isUrgent       bool
+	essentialBytes int
 }
 
 // Markdown prints a plan as a comment for a pull request, with the most urgent objects first. Text
@@ -41,74 +46,123 @@ type fold struct {
 func Markdown(r *report.Plan, options printers.Options) error {
 	o := newLayout(r, options)
 	o.Columns = markdownColumns
+	o.keepsLines = true
 	head := "**" + closing(r).String() + "**\n\n"
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
 	head += markdownRefusals(o.listRefusals(r))
 	head += o.markdownEffects(o.effects)
-	var folds []fold
-	notes := o.documentNotes(r)
-	if len(notes) > 0 {
-		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Remarks.Mistakes()) > 0})
+	folds, err := o.listFolds(r)
+	if err != nil {
+		return err
 	}
-	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
-		f := fold{summary: "<b>" + s.Title + "</b>"}
-		for _, line := range o.addedLines(s) {
-			f.lines = append(f.lines, line.String())
-		}
-		folds = append(folds, f)
-	}
-	for _, e := range urgentFirst(o.share(o.entries(r))) {
-		f, err := o.newFold(e)
-		if err != nil {
-			return fmt.Errorf("print %s: %w", printers.ObjectTitle(e.object), err)
-		}
-		folds = append(folds, f)
-	}
-	unfoldIfSmall(folds)
+	unfold(folds)
 	p := printers.NewPrinter(options)
 	p.Write(head + fitFolds(folds, max(0, printers.MaxCommentBytes/max(o.Parts, 1)-markdownReserve-len(head))))
 	return p.Flush()
 }
 
-// newFold returns the part for an entry. A refusal is unfolded. It starts with its reason, since a long
-// part loses its end.
-func (o layout) newFold(e entry) (fold, error) {
-	f := fold{
-		summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()),
-		open:    e.attention == attentionRefusal,
+// listFolds returns the parts in the order of their urgency. The notes come last, unless one is about a likely mistake.
+func (o layout) listFolds(r *report.Plan) ([]fold, error) {
+	var folds []fold
+	beforeChanges := 0
+	for _, e := range urgentFirst(o.group(o.entries(r))) {
+		f, err := o.newFold(e)
+		if err != nil {
+			return nil, err
+		}
+		folds = append(folds, f)
+		if e.attention >= attentionDrift {
+			beforeChanges++
+		}
 	}
-	if f.open {
-		isReason := func(it item) bool { return it.remark.Style == styleBad }
-		isOther := func(it item) bool { return !isReason(it) }
-		e.items = append(slice.Reject(e.items, isOther), slice.Reject(e.items, isReason)...)
+	var added []fold
+	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
+		added = append(added, fold{summary: "<b>" + s.Title + "</b>", lines: formatDiffLines(o.addedLines(s))})
 	}
-	for _, line := range o.ownItemLines(e) {
-		f.lines = append(f.lines, signedLine.ReplaceAllString(line.String(), "$2$1$3"))
+	folds = slices.Insert(folds, beforeChanges, added...)
+	notes := o.documentNotes(r)
+	f := fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Remarks.Mistakes()) > 0}
+	switch {
+	case f.open:
+		f.essentialBytes = leastFolded
+		return slices.Insert(folds, 0, f), nil
+	case len(notes) > 0:
+		return append(folds, f), nil
 	}
-	if !e.showsMainFacts() {
-		return f, nil
-	}
-	content, err := yamlLines(e.object)
-	for _, line := range content {
-		f.content = append(f.content, limitLength(line.String()))
-	}
-	return f, err
+	return folds, nil
 }
 
-func unfoldIfSmall(folds []fold) {
-	lines := 0
-	for _, f := range folds {
-		lines += 1 + len(f.lines) + len(f.content)
+// newFold returns the part for an entry. A refusal starts with its reason, since a long part loses its end.
+func (o layout) newFold(e *entry) (fold, error) {
+	f := fold{
+		summary:  "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()),
+		open:     e.attention == attentionRefusal,
+		isUrgent: e.attention >= attentionLostField,
+	}
+	items := e.items
+	switch {
+	case e.attention == attentionRefusal:
+		isReason := func(it item) bool { return it.remark.Style == styleBad }
+		items = append(slice.Filter(items, isReason), slice.Reject(items, isReason)...)
+		f.essentialBytes = leastFolded
+	case f.isUrgent:
+		isLoss := func(it item) bool { return it.isLostField || (e.isBlock() && !it.isField()) }
+		for _, line := range o.itemLines(slice.Filter(items, isLoss)) {
+			f.essentialBytes += len(line.String()) + 1
+		}
+	}
+	f.lines = formatDiffLines(o.itemLines(items))
+	if e.attention != attentionNew && !e.showsMainFacts() {
+		return f, nil
+	}
+	for _, member := range slice.Filter(e.listObjects(), (*entry).showsMainFacts) {
+		content, err := yamlLines(member.object)
+		if err != nil {
+			return f, err
+		}
+		if f.content != nil {
+			f.content = append(f.content, "---")
+		}
+		for _, line := range content {
+			f.content = append(f.content, limitLength(line.String()))
+		}
+	}
+	return f, nil
+}
+
+// formatDiffLines moves the sign of each line into the first column, where it gets its colour.
+func formatDiffLines(lines []styled) []string {
+	var out []string
+	for _, line := range lines {
+		text := line.String()
+		first := slices.IndexFunc(line, func(p piece) bool { return strings.TrimSpace(p.Text) != "" })
+		if first >= 0 && line[first].Style != "" {
+			text = signedLine.ReplaceAllString(text, "$2$1$3")
+		}
+		out = append(out, text)
+	}
+	return out
+}
+
+// unfold opens the parts that fit into the first lines, in their order.
+func unfold(folds []fold) {
+	room := maxUnfoldedLines
+	total := 0
+	for i, f := range folds {
+		total += 1 + len(f.lines) + len(f.content)
+		if len(f.lines) <= room {
+			folds[i].open = true
+			room -= len(f.lines)
+		}
 	}
 	for i := range folds {
-		folds[i].open = folds[i].open || lines <= maxUnfoldedLines
+		folds[i].isContentOpen = total <= maxUnfoldedContent
 	}
 }
 
 var (
-	// signedLine finds the sign of a line. It has to be in the first column to get its colour.
 	signedLine = regexp.MustCompile(`^( {6}| {2})([-+!])( |$)`)
 	backticks  = regexp.MustCompile("`{3,}")
 )
@@ -117,75 +171,7 @@ func codeElement(text string) string {
 	if text == "" {
 		return ""
 	}
-	return "<code>" + html.EscapeString(limitLength(text)) + "</code>"
-}
-
-// fitFolds shortens the longest parts until all fit. If that isn't enough, it leaves out the last.
-// The content of new objects gets the remaining room.
-func fitFolds(folds []fold, room int) string {
-	fit := func(each int) (parts []string, size, shortened int) {
-		for _, f := range folds {
-			part, whole := f.markdown(each)
-			if size+len(part) > room {
-				break
-			}
-			parts = append(parts, part)
-			size = size + len(part)
-			if !whole {
-				shortened++
-			}
-		}
-		return parts, size, shortened
-	}
-	tooLong := sort.Search(room, func(each int) bool { parts, _, _ := fit(each); return len(parts) < len(folds) })
-	parts, size, shortened := fit(max(tooLong-1, leastFolded))
-	var gaps []string
-	dropped := len(folds) - len(parts)
-	if shortened+dropped > 0 {
-		gaps = append(gaps, fmt.Sprintf("%d of %d entries are shortened, and the last %d are left out. ",
-			shortened, len(folds), dropped))
-	}
-	cut := addContents(folds, parts, room-size)
-	if cut > 0 {
-		gaps = append(gaps, "The content of "+wording.Count(cut, "new object")+" is shortened or left out. ")
-	}
-	if gaps != nil {
-		parts = append(parts, "> **This comment is incomplete:** "+strings.Join(gaps, "")+"The first line counts all objects. `-o html` shows everything.\n")
-	}
-	return strings.Join(parts, "")
-}
-
-// addContents adds the content of new objects to their parts, the smallest first. Those that don't fit
-// share the last room. It returns their number.
-func addContents(folds []fold, parts []string, room int) (cut int) {
-	var order []int
-	complete := map[int]string{}
-	for i, f := range folds[:len(parts)] {
-		if len(f.content) > 0 {
-			order = append(order, i)
-			complete[i], _ = f.withContent().markdown(math.MaxInt)
-		}
-	}
-	slices.SortStableFunc(order, func(a, b int) int { return len(complete[a]) - len(complete[b]) })
-	for done, i := range order {
-		part := complete[i]
-		if len(part)-len(parts[i]) > room {
-			cut++
-			share := room / (len(order) - done)
-			part, _ = folds[i].withContent().markdown(share - leastFolded/2)
-			if share < leastFolded || len(part)-len(parts[i]) > room {
-				continue
-			}
-		}
-		room = room - len(part) + len(parts[i])
-		parts[i] = part
-	}
-	return cut
-}
-
-func (f fold) withContent() fold {
-	f.lines = slices.Concat(f.lines, f.content)
-	return f
+	return "<code>" + html.EscapeString(printers.MiddleCut(text, maxSummaryColumns)) + "</code>"
 }
 
 // markdown returns the part, with its lines cut to the given number of bytes.

@@ -79,7 +79,7 @@ func TestContentOfNewObjectsOnlyGetsTheRemainingRoom(t *testing.T) {
 		}
 		text := shownBy(t, Markdown, 0, all...)
 		assert.LessOrEqual(t, len(text), printers.MaxCommentBytes, size)
-		assert.Regexp(t, `incomplete.*The content of \d+ new objects? is shortened or left out`, text, size)
+		assert.Regexp(t, `incomplete.*The YAML of new objects is shortened or left out in \d+ entr`, text, size)
 		if size[0] <= 300 {
 			assert.Equal(t, 500, strings.Count(text, "a changed line"), size)
 			assert.Equal(t, len(all), strings.Count(text, "<b><code>"), size)

@@ -2,11 +2,10 @@ package review
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -16,74 +15,91 @@ func (o layout) addPredecessor(e *entry) {
 	if r.Predecessor == nil {
 		return
 	}
-	name := printers.CleanCell(r.Predecessor.Name)
+	e.addFact("", "replaces "+printers.CleanCell(r.Predecessor.Name))
 	if changed, ok := r.SincePredecessor(); ok {
 		changes := changed.Changes()
-		count := wording.Count(len(changes), "change")
-		switch {
-		case r.Op == plan.OpNone:
-			e.facts = unstyled("used again, " + count + " from " + name)
-		case r.Op != plan.OpCreate || r.Missing:
-			e.remark(styleNote, "takes the place of "+name+", with "+count)
-		}
-		for _, c := range changes {
-			it := o.describeChange(changed, c)
-			it.shareable = false
-			e.items = append(e.items, it)
-		}
-	}
-	if r.Op == plan.OpCreate && !r.Missing {
-		e.attention = attentionChange
-		e.facts = unstyled(wording.Count(fieldsIn(e.items), "change") + ", new name (was " + name + ")")
+		items, _ := o.describeChanges(changed, changes)
+		e.items = append(e.items, items...)
+		e.changes += len(changes)
 	}
 }
 
-// foldConsequences replaces the renamed references and the changed checksums of an entry with one item.
-// Their cause is the change of another object.
-func (e *entry) foldConsequences(successors report.Successors) {
-	var own []item
-	var names, checksums []string
-	folded := item{shareable: true}
-	for _, it := range e.items {
-		c := it.change
-		switch {
-		case it.label == "" || it.remark.Text != "" || !c.IsRoutine():
-			own = append(own, it)
-			continue
-		case successors.IsRename(e.object.Namespace, c):
-			names = append(names, formatValue(c.After))
-		case c.IsChecksum():
-			checksums = append(checksums, printers.CleanCell(c.Path[len(c.Path)-1].Name))
-		default:
-			own = append(own, it)
-			continue
+// succession is an object with a new name, and its consequences.
+type succession struct {
+	next *entry
+	// deleted is the old object. It is nil if that stays, or has more to say than its deletion.
+	deleted *entry
+	// references are the changes of other objects that only follow the new name.
+	references []occurrence
+}
+
+// takeSuccessions removes the references to new names from the entries.
+func takeSuccessions(entries []*entry) []*succession {
+	var all []*succession
+	renamed := &report.Plan{}
+	for _, e := range entries {
+		if e.object.Predecessor != nil {
+			all = append(all, &succession{next: e})
+			renamed.Objects = append(renamed.Objects, e.object)
 		}
-		folded.shareable = folded.shareable && it.shareable
-		folded.change.Difference.RestartsPods = folded.change.Difference.RestartsPods ||
-			it.change.Difference.RestartsPods
 	}
-	folded.folds = len(names) + len(checksums)
-	if folded.folds == 0 {
+	if all == nil {
+		return nil
+	}
+	byObject := map[*report.Object]*succession{}
+	for i, s := range all {
+		byObject[&renamed.Objects[i]] = s
+	}
+	successors := renamed.Successors()
+	for _, e := range entries {
+		r := e.object
+		s := byObject[successors.Find(r.Kind, r.Namespace, r.Name)]
+		if s != nil && r.Op == plan.OpDelete && len(e.items)+len(r.WaitsFor) == 0 {
+			s.deleted = e
+		}
+		var rest []item
+		for _, it := range e.items {
+			s := byObject[successors.FindRenamed(r.Namespace, it.change)]
+			if s != nil && it.isShareable && it.remark.Text == "" {
+				s.references = append(s.references, occurrence{e, &it})
+			} else {
+				rest = append(rest, it)
+			}
+		}
+		e.items = rest
+	}
+	return all
+}
+
+// describeSuccession adds the deletion and the followers to the entry of the new object.
+func (r restarts) describeSuccession(s *succession) {
+	e := s.next
+	if s.deleted != nil {
+		at := slices.IndexFunc(e.facts, func(p piece) bool { return p.Text == "replaces "+printers.CleanCell(s.deleted.object.Name) })
+		e.facts = slices.Insert(e.facts, at+1, piece{Text: ", "}, piece{"which is deleted", styleOld})
+	}
+	if s.deleted != nil && e.object.Op == plan.OpCreate {
+		e.title = r.newTitle(printers.MarkUpdate, e.object)
+	}
+	e.attention = max(e.attention, attentionMajor)
+	followers := repetition(s.references).listEntries()
+	if followers == nil {
 		return
 	}
-	var labels, texts []string
-	if len(names) > 0 {
-		labels = append(labels, wording.Count(len(names), "reference"))
-		verb := "now point to "
-		if len(names) == 1 {
-			verb = "now points to "
-		}
-		texts = append(texts, verb+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
+	n := namer{names: r.Names, namespace: e.object.Namespace}
+	listed := followers
+	if len(followers) > maxMemberNames {
+		listed = nil
 	}
-	if len(checksums) > 0 {
-		labels = append(labels, wording.Count(len(checksums), "checksum"))
-		texts = append(texts, strings.Join(checksums, ", ")+" changed")
+	fact, rows := r.describe(n, listRestarted(s.references), listed)
+	users := append(unstyled("used by "), r.listSome(n, followers, maxMemberNames)...)
+	if fact != "" {
+		users = append(users, piece{Text: " (" + fact + ")"})
 	}
-	folded.label = strings.Join(labels, ", ")
-	folded.brief = as(styleNote, strings.Join(texts, "; "))
-	at := slices.IndexFunc(own, func(it item) bool { return it.label == "" }) // remarks stay last
-	if at < 0 {
-		at = len(own)
+	remarks := slice.Reject(e.items, item.isField)
+	e.items = slice.Filter(e.items, item.isField)
+	for _, row := range append([]styled{users}, rows...) {
+		e.addRow(row)
 	}
-	e.items = slices.Insert(own, at, folded)
+	e.items = append(e.items, remarks...)
 }

@@ -13,14 +13,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Review prints a plan for a reviewer: the changed fields of each object, changes of many objects
-// once, and a closing sentence. Drift, deletions and refusals come last in their manifest.
+// Review prints a plan for a reviewer: each change once, with its objects, and a closing
+// sentence. Drift, deletions and refusals come last in their manifest.
 func Review(r *report.Plan, options printers.Options) error {
 	o := newLayout(r, options)
-	groups := groupByManifest(r, o.entries(r))
-	for i := range groups {
-		groups[i].entries = foldAdoptions(o.share(groups[i].entries))
-	}
+	groups := groupByManifest(r, o.group(o.entries(r)))
 	// The entries already name the objects that the server didn't verify.
 	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.Options), func(line string) bool {
 		return line == printers.UnverifiedLine(r)
@@ -33,7 +30,7 @@ func ReviewSummary(r *report.Plan, options printers.Options) error {
 	o := newLayout(r, options)
 	entries := o.entries(r)
 	for i := range entries {
-		entries[i].items = nil
+		entries[i] = entries[i].withCount()
 	}
 	return o.printReview(r, groupByManifest(r, entries), append(printers.RefusalLines(r), o.Names.NoteLines(r, o.Options)...))
 }
@@ -41,33 +38,39 @@ func ReviewSummary(r *report.Plan, options printers.Options) error {
 // group has the entries of one manifest. Without a name, it has no heading.
 type group struct {
 	manifest string
-	entries  []entry
+	entries  []*entry
 	notes    []string
 }
 
-// groupByManifest keeps the order of the manifests, and omits those without entries. The only
-// manifest of a plan gets no heading.
-func groupByManifest(r *report.Plan, entries []entry) []group {
+// groupByManifest keeps the order of the manifests, and omits those without entries. The only manifest of a plan
+// gets no heading. The blocks of several manifests come first.
+func groupByManifest(r *report.Plan, entries []*entry) []group {
 	if !slices.ContainsFunc(r.Objects, func(o report.Object) bool { return o.Manifest != r.Objects[0].Manifest }) {
 		return []group{{entries: entries}}
 	}
-	var groups []group
-	positions := map[string]int{}
+	var byManifest orderedGroups[string, *entry]
 	for _, e := range entries {
-		i, found := positions[e.object.Manifest]
-		if !found {
-			i = len(groups)
-			groups = append(groups, group{manifest: e.object.Manifest})
-			positions[e.object.Manifest] = i
+		var names []string
+		for _, member := range e.listObjects() {
+			names = append(names, member.object.Manifest)
 		}
-		groups[i].entries = append(groups[i].entries, e)
+		byManifest.add(wording.List(removeRepeats(names), sampleNames), e)
 	}
+	positions := map[string]int{}
+	for i, o := range slices.Backward(r.WithHooks()) {
+		positions[o.Manifest] = i + 1
+	}
+	var groups []group
+	for i, name := range byManifest.keys {
+		groups = append(groups, group{manifest: name, entries: byManifest.groups[i]})
+	}
+	slices.SortStableFunc(groups, func(a, b group) int { return positions[a.manifest] - positions[b.manifest] })
 	return groups
 }
 
 // entries describes the objects that change, have failed, are waited for or take another's place.
-func (o layout) entries(r *report.Plan) []entry {
-	var out []entry
+func (o layout) entries(r *report.Plan) []*entry {
+	var out []*entry
 	successors := r.Successors()
 	for _, object := range r.WithHooks() {
 		isUnchanged := object.Op == plan.OpNone && object.State == "" && object.Predecessor == nil
@@ -75,7 +78,6 @@ func (o layout) entries(r *report.Plan) []entry {
 			continue
 		}
 		e := o.describeObject(object)
-		e.foldConsequences(successors)
 		next := successors.Find(object.Kind, object.Namespace, object.Name)
 		if next != nil && object.Op == plan.OpDelete {
 			e.facts = as(styleOld, "succeeded by "+printers.CleanCell(next.Name))
@@ -98,13 +100,8 @@ func (o layout) printReview(r *report.Plan, groups []group, notes []string) erro
 	return p.Flush()
 }
 
-// printGroups prints the entries and the fields added by hand, with all values in one column.
+// printGroups prints the entries and the fields added by hand.
 func (o layout) printGroups(p *printers.Printer, groups []group, added []printers.AddedSection) {
-	all := o.addedEntries(added...)
-	for _, g := range groups {
-		all = append(all, g.entries...)
-	}
-	o = o.alignedFor(all...)
 	for _, g := range groups {
 		if g.manifest != "" {
 			p.Manifest(g.manifest)
@@ -118,15 +115,21 @@ func (o layout) printGroups(p *printers.Printer, groups []group, added []printer
 	}
 }
 
-func (o layout) printEntries(p *printers.Printer, entries []entry) {
-	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
+// printEntries puts the most urgent entries last, since a terminal shows the end.
+func (o layout) printEntries(p *printers.Printer, entries []*entry) {
+	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(a.attention, b.attention) })
 	for i, e := range entries {
-		if i > 0 && (e.attention != entries[i-1].attention || e.attention == attentionShared) {
+		if i > 0 && e.isApartFrom(entries[i-1]) {
 			p.Part()
 		}
-		printLines(p, o.headLines(e))
-		printLines(p, o.itemLines(e))
+		printLines(p, o.entryLines(e))
 	}
+}
+
+// isApartFrom reports whether an empty line separates two entries. Ordinary updates form one part.
+func (e *entry) isApartFrom(previous *entry) bool {
+	areUpdates := previous.attention == attentionChange && e.attention == attentionMajor
+	return e.isBlock() || previous.isBlock() || (e.attention != previous.attention && !areUpdates)
 }
 
 func (o layout) printNotes(p *printers.Printer, notes []string) {
@@ -213,10 +216,9 @@ func closing(r *report.Plan) styled {
 }
 
 // urgentFirst sorts the entries of a document, which is read from the top.
-func urgentFirst(entries []entry) []entry {
-	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(b.attention, a.attention) })
-	relabelled := slice.Filter(entries, entry.changesOnlyVersionLabels)
-	return append(slice.Reject(entries, entry.changesOnlyVersionLabels), relabelled...)
+func urgentFirst(entries []*entry) []*entry {
+	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(b.attention, a.attention) })
+	return entries
 }
 
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
@@ -226,18 +228,4 @@ func (o layout) documentNotes(r *report.Plan) []string {
 		out = append(out, printers.CleanParagraph(o.Names.Shorten(line), "    "))
 	}
 	return append(out, o.Names.NoteLines(r, o.Options)...)
-}
-
-// maxListedAdoptions is the number of unchanged adopted objects that get a line each.
-const maxListedAdoptions = 3
-
-// foldAdoptions replaces many adoptions without a remark by one line.
-func foldAdoptions(entries []entry) []entry {
-	rest := slice.Filter(entries, func(e entry) bool { return e.object.Op != plan.OpAdopt || len(e.items) > 0 })
-	n := len(entries) - len(rest)
-	if n <= maxListedAdoptions {
-		return entries
-	}
-	title := styled{markPiece(printers.MarkForOp(plan.OpAdopt)), {" " + wording.Count(n, "object"), styleName}}
-	return append(rest, entry{title: title, facts: unstyled("to adopt, no value changes (--summary lists them)")})
 }

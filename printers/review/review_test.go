@@ -54,8 +54,8 @@ func TestReviewShowsValues(t *testing.T) {
 		"another type":          {"1", `"1"`, `1 → "1"`},
 		"a blank at the end":    {"a", `"a "`, `a → "a "`},
 		"one of many lines":     {`"a\nb\nc\nd\ne\n"`, `"a\nb\nC\nd\ne\n"`, "v, line 3\n        b\n      - c\n      + C\n        d\n\n"},
-		"an inserted item":      {"[a, b, c]", "[x, a, b, c]", "1 change\n    v[0]  + x\n"},
-		"an added number":       {"{a: 1}", "{a: 1, b: 2}", "v.b  + 2 (added)\n"},
+		"an inserted item":      {"[a, b, c]", "[x, a, b, c]", "shop/a\n    v[0]  + x\n"},
+		"an added number":       {"{a: 1}", "{a: 1, b: 2}", "v.b  + 2\n"},
 		"a removed number":      {"{a: 1, b: 2}", "{a: 1}", "v.b  - 2 (removed)\n"},
 		"an item with a key":    {"[{name: a, x: 1}]", "[{name: a, x: 2}]", "v[a].x  1 → 2"},
 		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
@@ -75,16 +75,16 @@ func TestSharedChangesNeverHideDrift(t *testing.T) {
 	}
 	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
 	text := shownBy(t, Review, 120, all...)
-	assert.Contains(t, text, "The same change in 999 objects")
-	assert.Regexp(t, `shop/o7 +1 change \(1 drifted\)\n  \* v +1.0 → 2.0  drift: author unknown`, text)
+	assert.Contains(t, text, "~ 999 ConfigMaps in shop")
+	assert.Regexp(t, `shop/o7 +1 field drifted\n  \* v +1.0 → 2.0  drift: author unknown`, text)
 	assert.Less(t, strings.Count(text, "\n"), 10)
 }
 
 func TestSharedChangeCountsItsObjectsInPlainWords(t *testing.T) {
 	for kind, want := range map[string]string{
-		"Deployment":    "restarts the Pods of 10 workloads; 10 Deployments (--view text lists them)",
-		"NetworkPolicy": "10 NetworkPolicies (",
-		"Ingress":       "10 Ingress objects (",
+		"Deployment":    "~ 10 Deployments in shop  restarts their Pods\n    o0, o1, ",
+		"NetworkPolicy": "~ 10 NetworkPolicies in shop\n",
+		"Ingress":       "~ 10 Ingress objects in shop\n",
 	} {
 		var all []report.Object
 		for i := range 10 {
@@ -99,7 +99,7 @@ func TestSharedChangeCountsItsObjectsInPlainWords(t *testing.T) {
 		options.Columns = 200
 		require.NoError(t, Review(&report.Plan{Objects: all}, options))
 		assert.Contains(t, out.String(), want)
-		assert.Contains(t, out.String(), "2 changes (1 listed with other objects)")
+		assert.Regexp(t, `shop/o0.*\n    own  \+ x\n`, out.String())
 	}
 }
 
@@ -148,7 +148,7 @@ func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
 	}
 	var out strings.Builder
 	require.NoError(t, Review(&report.Plan{Objects: []report.Object{
-		{Kind: definitionKind, Op: plan.OpUpdate, Before: definition("Keys"), After: definition("Deprecated")},
+		{Kind: "CustomResourceDefinition", Op: plan.OpUpdate, Before: definition("Keys"), After: definition("Deprecated")},
 		{Kind: "NetworkPolicy", Op: plan.OpCreate, After: printertest.Body(t, "spec: {podSelector: {}, ingress: [{}]}")},
 	}}, printers.DefaultOptions(&out)))
 	require.Contains(t, out.String(), "Deprecated")

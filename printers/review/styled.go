@@ -76,19 +76,6 @@ func (s styled) wrap(columns, indent int) []styled {
 	return out
 }
 
-// split is wrap for a name or a value. It drops no blank, and no line is too long.
-func (s styled) split(columns, indent int) []styled {
-	var out []styled
-	text := s.String()
-	lead := 0
-	for at := 0; at < len(text) || out == nil; lead = indent {
-		end := at + printers.BreakAt(text[at:], max(columns-lead, 2))
-		out = append(out, append(blanks(lead), s.slice(at, end)...))
-		at = end
-	}
-	return out
-}
-
 // markStyles has the style of each mark that has its own colour.
 var markStyles = map[printers.Mark]style{
 	printers.MarkCreate: styleNew, printers.MarkUpdate: styleUpdate, printers.MarkReplace: styleReplace,

@@ -1,13 +1,11 @@
 package review
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -15,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -31,12 +30,20 @@ const (
 // long encoded text near the start of its token.
 var token = regexp.MustCompile(`(?s)[\pL\pN_.+-]{1,64}|.`)
 
+var (
+	// number matches a value that looks negative after "- ".
+	number     = regexp.MustCompile(`^-?\d+(\.\d+)?[A-Za-z%]{0,2}$`)
+	tagPattern = regexp.MustCompile(`^[\w.+@…-]{1,160}$`)
+)
+
 // flow returns a value on one line, like YAML's flow style.
 func flow(value any) string {
 	var parts []string
 	switch v := value.(type) {
 	case string:
 		return quoteUnclear(v, ",[]{}")
+	case source:
+		return string(v)
 	case []any:
 		for _, item := range v {
 			parts = append(parts, flow(item))
@@ -84,9 +91,11 @@ func formatValues(c report.Change) (before, after string) {
 	before = formatValue(c.Before)
 	after = formatValue(c.After)
 	if before == after && before != hiddenValue {
-		return printers.CompactJSON(c.Before.V), printers.CompactJSON(c.After.V)
+		before = printers.CompactJSON(c.Before.V)
+		after = printers.CompactJSON(c.After.V)
 	}
-	return before, after
+	short := wording.ShortenHashes(before, after)
+	return short[0], short[1]
 }
 
 func isMultiline(s fields.Value) bool {
@@ -116,36 +125,49 @@ func valueLines(s fields.Value) []string {
 	return []string{formatValue(s)}
 }
 
-// formatInline returns a change in at most the given number of columns, or nil.
+// formatInline returns a change that needs no removed and added lines, or nil. Only a change that is easy to read
+// when it is wrapped may take more than the given number of columns.
 func formatInline(c report.Change, columns int) styled {
 	before, after := formatValues(c)
-	var forms []styled
 	switch {
 	case c.Before.OK == c.After.OK && object.Equal(c.Before.V, c.After.V):
 		if c.Before.V == nil {
 			return unstyled("(value not shown)")
 		}
-		forms = []styled{unstyled(formatValue(c.Before)), unstyled("same value")}
+		return pickFitting(columns, unstyled(before), unstyled("same value"))
 	case isMultiline(c.Before) || isMultiline(c.After):
-	case !c.Before.OK && isNumber(after):
-		forms = []styled{{{"+ " + after, styleNew}, {" (added)", styleNote}}}
-	case !c.After.OK && isNumber(before):
-		forms = []styled{{{"- " + before, styleOld}, {" (removed)", styleNote}}}
+		return nil
 	case !c.Before.OK:
-		forms = []styled{as(styleNew, "+ "+after)}
+		return formatOneSide(piece{"+ ", styleNew}, after, c.After, columns)
 	case !c.After.OK:
-		forms = []styled{as(styleOld, "- "+before)}
+		return formatOneSide(piece{"- ", styleOld}, before, c.Before, columns)
 	case before == hiddenValue && after == hiddenValue:
 		return as(styleUpdate, "changed "+hiddenValue)
 	case c.Difference.Verdict == plan.VerdictConflict:
-		forms = []styled{{{"files: ", ""}, {after, styleNew}, {", live: ", ""}, {before, styleOld}}}
-	default:
-		forms = []styled{{{before, styleOld}, {arrow, ""}, {after, styleNew}}}
-		if len(before)+len(after) > 2*wordContext {
-			a, b := changedTokens(before, after, columns)
-			forms = []styled{changedWord(before, after), slices.Concat(a, unstyled(arrow), b)}
-		}
+		return pickFitting(columns, styled{{"files: ", ""}, {after, styleNew}, {", live: ", ""}, {before, styleOld}})
 	}
+	whole := formatArrow(before, after)
+	switch {
+	case c.Reordered && whole.width() > columns:
+		return describeMoves(c)
+	case isSource(c.Before) || isSource(c.After):
+		return formatArrow(limitLength(before), limitLength(after))
+	case len(before)+len(after) <= 2*wordContext:
+		return pickFitting(columns, whole)
+	}
+	if tag := changedTag(before, after); tag != nil {
+		return tag
+	}
+	a, b := changedTokens(before, after, columns)
+	return pickFitting(columns, changedWord(before, after), slices.Concat(a, unstyled(arrow), b))
+}
+
+func formatArrow(before, after string) styled {
+	return styled{{before, styleOld}, {arrow, ""}, {after, styleNew}}
+}
+
+// pickFitting returns the first form that fits, or nil.
+func pickFitting(columns int, forms ...styled) styled {
 	for _, form := range forms {
 		if form != nil && form.width() <= columns {
 			return form
@@ -154,9 +176,60 @@ func formatInline(c report.Change, columns int) styled {
 	return nil
 }
 
-// isNumber reports whether a "+" or "-" before the text would look like its sign.
-func isNumber(text string) bool {
-	return strings.IndexAny(text, "-0123456789") == 0
+// formatOneSide shows an added or a removed value. It returns nil for a large mapping or list.
+func formatOneSide(sign piece, text string, value fields.Value, columns int) styled {
+	out := as(sign.Style, sign.Text+limitLength(text))
+	if number.MatchString(text) && sign.Style == styleOld {
+		out = append(out, piece{" (removed)", styleNote})
+	}
+	switch value.V.(type) {
+	case map[string]any, []any:
+		return pickFitting(columns, out)
+	}
+	return out
+}
+
+func isSource(s fields.Value) bool {
+	_, ok := s.V.(source)
+	return ok
+}
+
+// describeMoves names the items that have moved in a long list, and their new neighbours.
+func describeMoves(c report.Change) styled {
+	after := listWords(c.After)
+	var moves []string
+	for _, e := range linediff.Compare(listWords(c.Before), after) {
+		moved := strings.Join(after[e.B0:e.B1], ", ")
+		switch {
+		case moved == "":
+		case e.B0 == 0:
+			moves = append(moves, moved+" now first")
+		default:
+			moves = append(moves, moved+" now after "+after[e.B0-1])
+		}
+	}
+	return as(styleUpdate, strings.Join(moves, "; "))
+}
+
+func listWords(list fields.Value) []string {
+	items, _ := list.V.([]any)
+	words := make([]string, len(items))
+	for i, item := range items {
+		words[i] = limitLength(flow(item))
+	}
+	return words
+}
+
+// changedTag shows two images that only differ in their tags or digests. It returns nil for other texts.
+func changedTag(before, after string) styled {
+	head := splitChange(before, after).head
+	head = head[:strings.LastIndexAny(head, ":@")+1]
+	before = before[len(head):]
+	after = after[len(head):]
+	if head == "" || len(head) > longestChange || !tagPattern.MatchString(before) || !tagPattern.MatchString(after) || strings.Contains(head, " ") {
+		return nil
+	}
+	return append(unstyled(head), formatArrow(before, after)...)
 }
 
 // changedWord shows two texts that differ only at the end of one word, such as the tag of an
@@ -180,125 +253,6 @@ func changedWord(before, after string) styled {
 	out := styled{{head, ""}, {a[e.A0], styleOld}, {arrow, ""}, {b[e.B0], styleNew}}
 	if e.A1 < len(a) {
 		out = append(out, piece{Text: " …"})
-	}
-	return out
-}
-
-// changedTokens highlights the tokens in which two lines differ. If a line is longer than columns,
-// the text between the changes is shortened.
-func changedTokens(before, after string, columns int) (removed, added styled) {
-	a := token.FindAllString(before, -1)
-	b := token.FindAllString(after, -1)
-	long := max(utf8.RuneCountInString(before), utf8.RuneCountInString(after)) > columns
-	at := 0
-	same := 0
-	common := func(to int, first, last bool) {
-		text := strings.Join(a[at:to], "")
-		same += len(strings.TrimSpace(text))
-		if long {
-			text = aroundChanges(text, first, last)
-		}
-		removed = append(removed, piece{text, styleOld})
-		added = append(added, piece{text, styleNew})
-	}
-	for i, e := range linediff.Compare(a, b) {
-		common(e.A0, i == 0, false)
-		removed = append(removed, piece{limitLength(strings.Join(a[e.A0:e.A1], "")), styleOldWord})
-		added = append(added, piece{limitLength(strings.Join(b[e.B0:e.B1], "")), styleNewWord})
-		at = e.A1
-	}
-	common(len(a), false, true)
-	if 4*same < min(len(before), len(after)) && limitLength(before) != limitLength(after) { // they have little in common
-		return as(styleOld, limitLength(before)), as(styleNew, limitLength(after))
-	}
-	return removed, added
-}
-
-// aroundChanges keeps those ends of an unchanged text that touch a change.
-func aroundChanges(text string, first, last bool) string {
-	head := printers.SkipForward(text, 0, wordContext)
-	tail := printers.SkipBackward(text, len(text), wordContext)
-	if first {
-		head = 0
-	}
-	if last {
-		tail = len(text)
-	}
-	if tail-head < wordContext/2 {
-		return text
-	}
-	return text[:head] + "…" + text[tail:]
-}
-
-func limitLength(text string) string {
-	end := printers.SkipForward(text, 0, longestChange)
-	if end < len(text) {
-		return fmt.Sprintf("%s… (%d characters)", text[:end], utf8.RuneCountInString(text))
-	}
-	return text
-}
-
-// hunk is a group of changed lines with their context. line is the first changed one, from 1.
-type hunk struct {
-	line  int
-	lines []styled
-}
-
-// formatHunks shows a change as removed and added lines.
-func formatHunks(c report.Change, columns, context int) []hunk {
-	a := valueLines(c.Before)
-	b := valueLines(c.After)
-	if c.Reordered || slices.Equal(a, b) {
-		before, after := formatValues(c)
-		a = []string{before}
-		b = []string{after}
-	}
-	if (a == nil || a[len(a)-1] == "") && (b == nil || b[len(b)-1] == "") {
-		// The last line break is unchanged.
-		a = a[:max(len(a)-1, 0)]
-		b = b[:max(len(b)-1, 0)]
-	}
-	all := printers.NewRows(a, b, linediff.Compare(a, b), context)
-	var out []hunk
-	for i := 0; i < len(all); {
-		if all[i].Kind == printers.RowGap || out == nil {
-			out = append(out, hunk{})
-		}
-		h := &out[len(out)-1]
-		removed := printers.CountRows(all, i, printers.RowRemoved)
-		changed := removed + printers.CountRows(all, i+removed, printers.RowAdded)
-		switch {
-		case all[i].Kind == printers.RowCommon:
-			h.lines = append(h.lines, unstyled(strings.TrimRight("  "+printers.MiddleCut(printers.CleanCell(all[i].Text), columns), " ")))
-		case changed > 0:
-			if h.line == 0 {
-				h.line = max(all[i].Left, all[i].Right) + 1
-			}
-			h.lines = append(h.lines, changedLines(all[i:i+removed], all[i+removed:i+changed], columns)...)
-		}
-		i += max(changed, 1)
-	}
-	return out
-}
-
-// changedLines shows removed lines, then the added ones that replace them.
-func changedLines(removed, added []printers.Row, columns int) []styled {
-	visibly := func(r printers.Row) string {
-		text := strings.TrimRight(r.Text, " ")
-		return printers.CleanCell(text) + strings.Repeat("·", len(r.Text)-len(text))
-	}
-	var out []styled
-	for _, r := range removed {
-		out = append(out, as(styleOld, "- "+limitLength(visibly(r))))
-	}
-	for i, r := range added {
-		line := as(styleNew, limitLength(visibly(r)))
-		if i < len(removed) {
-			var old styled
-			old, line = changedTokens(visibly(removed[i]), visibly(r), columns)
-			out[i] = append(as(styleOld, "- "), old...)
-		}
-		out = append(out, append(as(styleNew, "+ "), line...))
 	}
 	return out
 }

@@ -1,21 +1,158 @@
 package review
 
 import (
+	"fmt"
 	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// versionLabels change on nearly every object of a new release.
-var versionLabels = []string{"app.kubernetes.io/version", "helm.sh/chart", "chart", "version"}
+const (
+	maxVersionRows = 6
+	// maxVersions is more than these rows can hold.
+	maxVersions = 24
+)
 
-func (e entry) changesOnlyVersionLabels() bool {
-	isPlainUpdate := e.attention == attentionChange || e.attention == attentionShared
-	isOther := func(it item) bool { return !it.isVersionLabel() }
-	return isPlainUpdate && len(e.items) > 0 && !slices.ContainsFunc(e.items, isOther)
+// versionLabels has the version labels of a release, and the checksums that change with them.
+type versionLabels struct{ labels, checksums []occurrence }
+
+func (it item) isVersionLabel() bool {
+	return it.isShareable && it.remark.Text == "" && it.change.IsVersionLabel()
 }
 
-// isVersionLabel is false for the labels of a Pod template, since they restart Pods.
-func (it item) isVersionLabel() bool {
-	path := it.change.Path
-	isLabel := len(path) == 3 && path[0].Name == "metadata" && path[1].Name == "labels"
-	return isLabel && slices.Contains(versionLabels, path[2].Name)
+func (it item) isChecksum() bool {
+	return it.isShareable && it.remark.Text == "" && it.change.IsChecksum()
+}
+
+// takeVersionLabels removes the version labels from the entries, if several have some. A checksum that is the only
+// change of its Pod template stays with its workload, since it explains the restart.
+func takeVersionLabels(entries []*entry) versionLabels {
+	var taken versionLabels
+	isRelabelled := func(e *entry) bool { return slices.ContainsFunc(e.items, item.isVersionLabel) }
+	isSeveral := len(slice.Filter(entries, isRelabelled)) > 1
+	for _, e := range entries {
+		isMember := isSeveral && isRelabelled(e)
+		hasOtherCause := e.hasCauseBesidesChecksums()
+		var rest []item
+		for _, it := range e.items {
+			switch {
+			case isMember && it.isVersionLabel():
+				taken.labels = append(taken.labels, occurrence{e, &it})
+			case isMember && it.isChecksum() && hasOtherCause:
+				taken.checksums = append(taken.checksums, occurrence{e, &it})
+			default:
+				it.isShareable = it.isShareable && (hasOtherCause || !it.isChecksum())
+				rest = append(rest, it)
+			}
+		}
+		e.items = rest
+	}
+	return taken
+}
+
+// hasCauseBesidesChecksums reports whether the Pod template with the checksums, or else the object, has another change.
+func (e *entry) hasCauseBesidesChecksums() bool {
+	var template report.Path
+	for _, it := range e.items {
+		// The path continues with metadata, annotations and the key.
+		if path := it.change.Path; it.isChecksum() && len(path)-3 > len(template) {
+			template = path[:len(path)-3]
+		}
+	}
+	return slices.ContainsFunc(e.items, func(it item) bool {
+		path := it.change.Path
+		return !it.isChecksum() && len(path) > len(template) && slices.Equal(path[:len(template)], template)
+	})
+}
+
+// newVersionBlock returns one block, or none. It names the workloads that restart for no other reason. They get their
+// rows before the versions.
+func (r restarts) newVersionBlock(v versionLabels) []*entry {
+	if v.labels == nil {
+		return nil
+	}
+	block := r.newBlock(repetition(v.labels).listEntries())
+	restarted := slice.Reject(listRestarted(slices.Concat(v.labels, v.checksums)), func(e *entry) bool { return r.isKnown[e] })
+	_, rows := r.describe(r.newNamer(block.members), restarted, nil)
+	for _, row := range rows {
+		block.addRow(row)
+	}
+	versions := describeVersions(v.labels)
+	for shown := min(len(versions), maxVersions); shown > 0; shown-- {
+		block.facts = append(unstyled("version labels "), versions[0]...)
+		for _, version := range versions[1:shown] {
+			block.facts = slices.Concat(block.facts, unstyled(", "), version)
+		}
+		if shown < len(versions) {
+			block.addFact("", fmt.Sprintf("%d more versions", len(versions)-shown))
+		}
+		if len(v.checksums) > 0 {
+			block.addFact("", wording.Count(len(v.checksums), "changed checksum"))
+		}
+		block.facts = append(block.facts, piece{" (" + r.fullView + " shows them)", styleNote})
+		if len(r.entryLines(block)) <= maxVersionRows {
+			break
+		}
+	}
+	return []*entry{block}
+}
+
+// describeVersions returns each pair of versions once, those of charts last. If there are several, it names their owners.
+func describeVersions(labels []occurrence) []styled {
+	type pair struct{ before, after string }
+	var apps, charts orderedGroups[pair, *entry]
+	for _, c := range labels {
+		before, after := formatValues(c.item.change)
+		path := c.item.change.Path
+		if strings.HasSuffix(path[len(path)-1].Name, "chart") {
+			charts.add(pair{before, after}, c.entry)
+		} else {
+			apps.add(pair{before, after}, c.entry)
+		}
+	}
+	var out []styled
+	for i, p := range apps.keys {
+		owner := ""
+		if len(apps.keys) > 1 {
+			owner = nameOwner(apps.groups[i])
+		}
+		out = append(out, append(unstyled(owner), formatArrow(limitLength(p.before), limitLength(p.after))...))
+	}
+	for _, p := range charts.keys {
+		common := findCommonHead([]string{p.before, p.after})
+		name := common[:strings.LastIndex(common, "-")+1]
+		if !startsWithVersion(p.after[len(name):]) {
+			name = ""
+		}
+		head := name
+		if apps.keys != nil {
+			head = "chart " + name
+		}
+		out = append(out, append(unstyled(head), formatArrow(limitLength(p.before[len(name):]), limitLength(p.after[len(name):]))...))
+	}
+	return out
+}
+
+func startsWithVersion(text string) bool {
+	return strings.IndexAny(strings.TrimPrefix(text, "v"), "0123456789") == 0 && strings.Contains(text, ".")
+}
+
+// nameOwner returns the application or the name that all objects have, with a blank after it, or "".
+func nameOwner(entries []*entry) string {
+	var apps, names []string
+	for _, e := range entries {
+		apps = append(apps, fields.TextAt(e.object.After, "metadata", "labels", "app.kubernetes.io/name"))
+		names = append(names, e.object.Name)
+	}
+	for _, candidates := range [][]string{slices.Compact(apps), slices.Compact(names)} {
+		if len(candidates) == 1 && candidates[0] != "" {
+			return quoteUnclear(printers.MiddleCut(candidates[0], maxAlternativeBytes), "") + " "
+		}
+	}
+	return ""
 }

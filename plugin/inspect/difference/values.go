@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -89,6 +90,8 @@ func (s *search) describe(c change, masked sides, isFromFiles bool) item {
 	it.Before = masker.Scrub(formatValue(withoutKey(before, last)))
 	it.After = masker.Scrub(formatValue(withoutKey(after, last)))
 	it.terms = append(it.terms, splitTerms(it.Before, it.After)...)
+	shown := wording.ShortenHashes(it.Before, it.After)
+	it.ShownBefore, it.ShownAfter = shorten(shown[0], shown[1])
 	it.Before, it.After = shorten(it.Before, it.After)
 	return it
 }
@@ -98,6 +101,7 @@ func (s *search) describeEdit(c change, masked sides, by author) item {
 	it := s.describe(c, masked, false).withAuthor(by)
 	if it.Action == facts.Added && !hasField(c.path, "resources", "args", "command") && mask.IsMark(s.Masker.ByHand(it.After)) {
 		it.After = ""
+		it.ShownAfter = ""
 		it.terms = it.terms[:1]
 	}
 	return it

@@ -71,6 +71,9 @@ type Difference struct {
 	Path   string `json:"path,omitempty"`
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
+	// ShownBefore and ShownAfter replace them on a screen, if they are set. Their hashes are short.
+	ShownBefore string `json:"-"`
+	ShownAfter  string `json:"-"`
 	// Kind and Name are those of another object in the namespace.
 	Kind string   `json:"kind,omitempty"`
 	Name string   `json:"name,omitempty"`

@@ -17,6 +17,10 @@ type Change struct {
 	Before, After fields.Value
 	// Reordered is set if the values are the names of the items of a list.
 	Reordered bool
+	// Renamed is set if the values are the old and the new name of an item. Path has the new one.
+	Renamed bool
+	// Position counts from 1. It is set for a mapping that is inserted before others into a list without keys.
+	Position int
 	// Difference is the most urgent difference that the change shows. It is empty if the plan has
 	// none for the field.
 	Difference plan.Difference
@@ -30,6 +34,12 @@ type Step struct {
 	Name string
 	// IsItem is set for an item of a list. ByPosition is set if its name is an index.
 	IsItem, ByPosition bool
+	// Title tells people which item an index means, such as the name of an alert. It may be empty.
+	Title string
+	// IsFlag is set for a flag of a command line. If only its value changes, Title is the flag.
+	IsFlag bool
+	// IsAlone is set for the only item of a list.
+	IsAlone bool
 }
 
 func (p Path) with(s Step) Path { return append(slices.Clip(p), s) }
@@ -57,20 +67,27 @@ func (p Path) id() string {
 // Changes splits Before and After into changed fields, and gives each field its difference. A
 // difference that Before and After don't show is a change of its own.
 func (o Object) Changes() []Change {
+	w := walker{isRole: o.IsRole(), isDefinition: o.IsDefinition(), contested: map[string]bool{}}
+	namer := pathNamer{lists: map[[2]*any]namedLists{}}
+	paths := make([]Path, len(o.Differences))
+	for i, d := range o.Differences {
+		paths[i] = namer.name(d.At, o.Before, o.After)
+		if d.IsForeign() || d.Added {
+			w.contest(paths[i])
+		}
+	}
 	var out, unshown []Change
 	if o.Before != nil && o.After != nil {
-		out = walkMaps(nil, o.Before, o.After)
+		out = w.walkMaps(nil, o.Before, o.After)
 	}
 	if len(o.Differences) == 0 {
 		return out
 	}
 	index := newChangeIndex(out)
-	paths := pathNamer{lists: map[[2]*any]namedLists{}}
-	for _, d := range o.Differences {
-		path := paths.name(d.At, o.Before, o.After)
-		if !index.assign(path, d) {
+	for i, d := range o.Differences {
+		if !index.assign(paths[i], d) {
 			unshown = append(unshown, Change{
-				Path:       path,
+				Path:       paths[i],
 				Before:     fields.Value{V: d.Live, OK: d.HasLive},
 				After:      fields.Value{V: d.Desired, OK: d.HasDesired},
 				Difference: d,
@@ -103,6 +120,10 @@ func newChangeIndex(changes []Change) *changeIndex {
 		for n := range path {
 			x.below[path[:n].id()] = append(x.below[path[:n].id()], c)
 		}
+		if c.Renamed { // the plan removes the item with the old name
+			old := c.Path[:len(c.Path)-1].with(Step{Name: fmt.Sprint(c.Before.V), IsItem: true}).stable()
+			x.at[old.id()] = append(x.at[old.id()], c)
+		}
 	}
 	return x
 }
@@ -116,7 +137,7 @@ func (x *changeIndex) assign(path Path, d plan.Difference) bool {
 		return true
 	}
 	related := x.at[done.path]
-	if len(stable) < len(path) || len(related) == 0 {
+	if len(stable) < len(path) || len(related) == 0 || related[0].Renamed {
 		related = slices.Concat(related, x.below[done.path], x.above(stable))
 		x.assigned[done] = len(related) > 0 && len(stable) < len(path)
 	}
@@ -150,5 +171,8 @@ func urgency(v plan.FieldVerdict) int {
 
 // IsRoutine reports whether a change is neither drift nor a conflict, and has no hidden value.
 func (c Change) IsRoutine() bool {
-	return urgency(c.Difference.Verdict) < urgency(plan.VerdictDrift) && !mask.IsMark(fmt.Sprint(c.Before.V, c.After.V))
+	return urgency(c.Difference.Verdict) < urgency(plan.VerdictDrift) && !c.IsMasked()
 }
+
+// IsMasked reports whether a value has a hidden part. Such changes may look equal although they differ.
+func (c Change) IsMasked() bool { return mask.HasPlaceholder(fmt.Sprint(c.Before.V, c.After.V)) }

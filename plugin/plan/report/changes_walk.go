@@ -7,36 +7,72 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 )
 
-// walk splits two versions of a value into changes.
-func walk(path Path, a, b fields.Value) []Change {
+// walker splits two versions of an object into changes.
+type walker struct {
+	isRole, isDefinition bool
+	// contested has the paths above fields that were changed in the cluster. In such a list, a missing item and a
+	// similar new one may have different authors, so they don't count as a renaming.
+	contested map[string]bool
+}
+
+func (w walker) contest(path Path) {
+	stable := path.stable()
+	for n := range len(stable) + 1 {
+		w.contested[stable[:n].id()] = true
+	}
+}
+
+func (w walker) walk(path Path, a, b fields.Value) []Change {
+	if w.isRole && len(path) == 1 && path[0].Name == "rules" {
+		changes := comparePermissions(a.V, b.V)
+		if len(changes) > 0 {
+			return changes
+		}
+	}
 	mapA := asMap(a.V)
 	mapB := asMap(b.V)
 	listA := asList(a.V)
 	listB := asList(b.V)
-	oneSided := a.OK != b.OK &&
-		slices.Contains([]string{"metadata", "labels", "annotations", "data", "env"}, path[len(path)-1].Name)
+	oneSided := a.OK != b.OK && w.isCollection(path)
 	switch {
-	case mapA != nil && mapB != nil, oneSided && len(mapA)+len(mapB) > 0:
-		return walkMaps(path, mapA, mapB)
+	case mapA != nil && mapB != nil && !changesSource(path, mapA, mapB), oneSided && len(mapA)+len(mapB) > 0:
+		return w.walkMaps(path, mapA, mapB)
 	case listA != nil && listB != nil, oneSided && len(listA)+len(listB) > 0:
-		key := findItemKey(listA, listB)
-		if key != "" {
-			return walkByKey(path, listA, listB, key)
-		}
-		return walkByPosition(path, listA, listB)
+		return w.walkList(path, listA, listB)
 	case a.OK == b.OK && object.Equal(a.V, b.V):
 		return nil
 	}
 	return []Change{{Path: path, Before: a, After: b}}
 }
 
-func walkMaps(path Path, a, b map[string]any) []Change {
+// isCollection reports whether the parts of a value are separate changes, even if the whole value is added or removed.
+func (w walker) isCollection(path Path) bool {
+	if w.isDefinition {
+		if place, isInSchema := locateInSchema(path); isInSchema {
+			return len(place.Keyword) == 1 && place.Keyword[0].Name == "properties"
+		}
+	}
+	last := path[len(path)-1]
+	return !last.IsItem && slices.Contains([]string{"metadata", "labels", "annotations", "data", "env"}, last.Name)
+}
+
+// IsVariable reports whether the path ends at an environment variable.
+func (p Path) IsVariable() bool {
+	n := len(p)
+	return n > 1 && p[n-2].Name == "env" && p[n-1].IsItem
+}
+
+// changesSource reports whether a variable switches between value and valueFrom. That is one change.
+func changesSource(path Path, a, b map[string]any) bool {
+	return path.IsVariable() && (a["valueFrom"] == nil) != (b["valueFrom"] == nil)
+}
+
+func (w walker) walkMaps(path Path, a, b map[string]any) []Change {
 	var parts [][]Change // a Change is large, so they are copied only once
 	for _, key := range fields.Keys(a, b) {
-		changes := walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key))
+		changes := w.walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key))
 		if len(changes) > 0 {
 			parts = append(parts, changes)
 		}
@@ -47,73 +83,64 @@ func walkMaps(path Path, a, b map[string]any) []Change {
 	return slices.Concat(parts...)
 }
 
-func walkByKey(path Path, a, b []any, key string) []Change {
-	inA := indexBy(a, key)
-	inB := indexBy(b, key)
+// walkList returns the removed items, the changes of the others, and then a change of their order.
+func (w walker) walkList(path Path, oldList, newList []any) []Change {
+	if object.Equal(oldList, newList) {
+		return nil
+	}
+	before, after := pairItems(oldList, newList, !w.contested[path.stable().id()])
+	if len(before) == 1 && len(after) == 1 {
+		after[0].step.IsAlone = true
+	}
 	var out []Change
-	var orderA, orderB []any
-	visit := func(name string) {
-		out = append(out, walk(path.with(Step{Name: name, IsItem: true}), withoutKey(fields.Get(inA, name), key), withoutKey(fields.Get(inB, name), key))...)
-	}
-	for _, item := range a {
-		name := itemName(item, key)
-		if inB[name] == nil {
-			visit(name)
+	var oldOrder, newOrder []*listItem
+	for _, old := range before {
+		if old.partner == nil {
+			out = append(out, Change{Path: path.with(old.step), Before: fields.Some(old.value)})
 		} else {
-			orderA = append(orderA, name)
+			oldOrder = append(oldOrder, old)
 		}
 	}
-	for _, item := range b {
-		name := itemName(item, key)
-		visit(name)
-		if inA[name] != nil {
-			orderB = append(orderB, name)
+	for i, item := range after {
+		if item.partner != nil {
+			newOrder = append(newOrder, item.partner)
+			out = append(out, w.walkItem(path, item.partner, item)...)
+			continue
 		}
+		added := Change{Path: path.with(item.step), After: fields.Some(item.value)}
+		if item.step.ByPosition && asMap(item.value) != nil && len(newOrder) < len(oldOrder) {
+			added.Position = i + 1
+		}
+		out = append(out, added)
 	}
-	if !slices.Equal(orderA, orderB) {
-		out = append(out, Change{Path: path, Before: fields.Some(orderA), After: fields.Some(orderB), Reordered: true})
+	if !slices.Equal(oldOrder, newOrder) {
+		out = append(out, Change{Path: path, Before: nameItems(oldOrder), After: nameItems(newOrder), Reordered: true})
 	}
 	return out
 }
 
-// walkByPosition aligns equal items, so that an inserted item is one change.
-func walkByPosition(path Path, a, b []any) []Change {
-	texts := func(list []any) (out []string) {
-		for _, item := range list {
-			text, err := object.EncodeJSON(item)
-			if err != nil {
-				text = fmt.Append(nil, item)
-			}
-			out = append(out, string(text))
-		}
-		return out
+func (w walker) walkItem(list Path, old, item *listItem) []Change {
+	step := item.step
+	if step.IsFlag && old.flagValue.OK && item.flagValue.OK && old.flagValue != item.flagValue {
+		step.Title = item.name
+		return []Change{{Path: list.with(step), Before: old.flagValue, After: item.flagValue}}
 	}
-	var out []Change
-	for _, e := range linediff.Compare(texts(a), texts(b)) {
-		if e.A1-e.A0 == e.B1-e.B0 {
-			for i := range e.A1 - e.A0 {
-				out = append(out, walk(path.with(position(e.B0+i)), fields.Some(a[e.A0+i]), fields.Some(b[e.B0+i]))...)
-			}
-			continue
-		}
-		for i := e.A0; i < e.A1; i++ {
-			out = append(out, Change{Path: path.with(position(i)), Before: fields.Some(a[i])})
-		}
-		for i := e.B0; i < e.B1; i++ {
-			out = append(out, Change{Path: path.with(position(i)), After: fields.Some(b[i])})
-		}
+	path := list.with(step)
+	if step.IsFlag && old.text != item.text {
+		return []Change{{Path: path, Before: fields.Some(old.value), After: fields.Some(item.value)}}
 	}
-	return out
+	changes := w.walk(path, fields.Some(old.value), fields.Some(item.value))
+	if step.ByPosition || old.name == item.name {
+		return changes
+	}
+	return slices.Insert(changes, 0, Change{Path: path, Before: fields.Some(old.name), After: fields.Some(item.name), Renamed: true})
 }
 
 // withoutKey returns an item without the key that its path shows.
-func withoutKey(item fields.Value, key string) fields.Value {
-	if item.OK {
-		rest := maps.Clone(asMap(item.V))
-		delete(rest, key)
-		item.V = rest
-	}
-	return item
+func withoutKey(item any, key string) map[string]any {
+	rest := maps.Clone(asMap(item))
+	delete(rest, key)
+	return rest
 }
 
 // findItemKey returns a field that names the items of both lists, or "". It needn't be a

@@ -20,6 +20,8 @@ type Fact struct {
 	Label  string
 	Values []any
 	Count  int
+	// IsImage is set if the values are the images of a workload.
+	IsImage bool
 }
 
 // MainFacts returns the properties that describe a new object best.
@@ -38,7 +40,9 @@ func (o Object) MainFacts() []Fact {
 	}
 	body := o.After
 	spec := asMap(o.After["spec"])
-	add("", collectField(findContainers(body), "image")...)
+	if images := o.listImages(); len(images) > 0 {
+		facts = append(facts, Fact{Values: images, IsImage: true})
+	}
 	add("replicas", spec["replicas"])
 	add("schedule", spec["schedule"])
 	add("", spec["type"])
@@ -59,7 +63,9 @@ func (o Object) MainFacts() []Fact {
 	add("grants", object.Field(body, "roleRef", "name"))
 	add("to", nameSubjects(body["subjects"])...)
 	count("key", len(asMap(body["data"]))+len(asMap(body["stringData"]))+len(asMap(body["binaryData"])))
-	count("rule", len(asList(body["rules"])))
+	if o.ListPermissions() == nil {
+		count("rule", len(asList(body["rules"])))
+	}
 	count("webhook", len(asList(body["webhooks"])))
 	return facts
 }
@@ -86,8 +92,20 @@ func collectField(list any, key string) []any {
 	return out
 }
 
-// findContainers returns the containers of a Pod or of an object's Pod template, or nil.
-func findContainers(body map[string]any) any {
+// listImages returns the images of the containers, and then those of the init containers.
+func (o Object) listImages() []any {
+	spec := findPodSpec(o.After)
+	images := append(collectField(spec["containers"], "image"), collectField(spec["initContainers"], "image")...)
+	return slices.DeleteFunc(images, func(image any) bool { return image == nil })
+}
+
+// CountContainers returns the number of containers of all types. If the two versions differ, it returns the higher one.
+func (o Object) CountContainers() int {
+	return max(len(kinds.Containers(findPodSpec(o.Before))), len(kinds.Containers(findPodSpec(o.After))))
+}
+
+// findPodSpec returns the spec of an object's Pod template, or else its own.
+func findPodSpec(body map[string]any) map[string]any {
 	spec := asMap(body["spec"])
 	for _, template := range []string{"jobTemplate", "template"} {
 		inner := object.Field(spec, template, "spec")
@@ -95,7 +113,7 @@ func findContainers(body map[string]any) any {
 			spec = asMap(inner)
 		}
 	}
-	return spec["containers"]
+	return spec
 }
 
 // Loss is what a replacement deletes besides the object.
@@ -116,7 +134,7 @@ func (o Object) LossByReplacement() Loss {
 		return LossOfContents
 	case o.Kind == kinds.PersistentVolumeClaim.Kind:
 		return LossOfData
-	case o.Kind != kinds.Pod.Kind && !o.orphans && findContainers(o.After) != nil:
+	case o.Kind != kinds.Pod.Kind && !o.orphans && findPodSpec(o.After)["containers"] != nil:
 		return LossOfPods
 	}
 	return NoLoss

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"regexp"
 	"slices"
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -71,14 +70,16 @@ func (s Successors) Find(kind, namespace, name string) *Object {
 	return s[predecessorKey{kind, namespace, name}]
 }
 
-// IsRename reports whether a change only replaces the name of a ConfigMap or Secret with the name of
-// its successor.
-func (s Successors) IsRename(namespace string, c Change) bool {
+// FindRenamed returns a ConfigMap or Secret if a change only replaces the name of its predecessor with its own, or else nil.
+func (s Successors) FindRenamed(namespace string, c Change) *Object {
 	before, after, isText := c.Texts()
-	return isText && slices.ContainsFunc([]string{"ConfigMap", "Secret"}, func(kind string) bool {
+	for _, kind := range []string{"ConfigMap", "Secret"} {
 		next := s.Find(kind, namespace, before)
-		return next != nil && next.Name == after
-	})
+		if isText && next != nil && next.Name == after {
+			return next
+		}
+	}
+	return nil
 }
 
 // Texts returns both values of a change, if both are strings.
@@ -86,17 +87,4 @@ func (c Change) Texts() (before, after string, ok bool) {
 	before, hasBefore := c.Before.V.(string)
 	after, hasAfter := c.After.V.(string)
 	return before, after, hasBefore && hasAfter
-}
-
-var (
-	checksumKey   = regexp.MustCompile(`(?i)checksum|(config|secret).*(hash|sha)`)
-	checksumValue = regexp.MustCompile(`^[0-9a-f]{32,128}$`)
-)
-
-// IsChecksum reports whether a change replaces one checksum in an annotation with another.
-func (c Change) IsChecksum() bool {
-	before, after, _ := c.Texts()
-	n := len(c.Path)
-	return n > 1 && c.Path[n-2].Name == "annotations" && checksumKey.MatchString(c.Path[n-1].Name) &&
-		checksumValue.MatchString(before) && checksumValue.MatchString(after)
 }

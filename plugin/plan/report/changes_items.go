@@ -1,0 +1,145 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+var (
+	flagPattern = regexp.MustCompile(`^--?[A-Za-z][\w.-]*(=|$)`)
+	// namePattern matches a value that could be a name, unlike a sentence, an expression or a duration.
+	namePattern = regexp.MustCompile(`^[A-Za-z/][\w.:/-]{0,79}$`)
+)
+
+// listItem is an item in one version of a list. A flag and its value are one item, even if they are two words.
+type listItem struct {
+	value any
+	step  Step
+	// name is the key, the flag or the title. It may be empty, and only a key is unique.
+	name string
+	// text is the same for equal items of a list without keys.
+	text      string
+	flagValue fields.Value
+	// partner is the same item in the other version, or nil.
+	partner *listItem
+}
+
+func listByKey(list []any, key string) []*listItem {
+	items := make([]*listItem, len(list))
+	for i, value := range list {
+		name := itemName(value, key)
+		items[i] = &listItem{value: withoutKey(value, key), step: Step{Name: name, IsItem: true}, name: name}
+	}
+	return items
+}
+
+// listByPosition returns the items of a list without keys. titleKeys are from rankTitleKeys.
+func listByPosition(list []any, titleKeys map[string]int) []*listItem {
+	var items []*listItem
+	seen := map[string]int{}
+	for i := 0; i < len(list); i++ {
+		item := &listItem{value: list[i], step: position(i), name: findTitle(asMap(list[i]), titleKeys)}
+		seen[item.name]++
+		item.step.Title = item.name
+		if item.name != "" && seen[item.name] > 1 {
+			item.step.Title = fmt.Sprintf("%s #%d", item.name, seen[item.name])
+		}
+		if isFlag(list[i]) {
+			i += item.readFlag(list[i:]) - 1
+		}
+		item.text = encodeValue(item.value)
+		items = append(items, item)
+	}
+	return items
+}
+
+func isFlag(value any) bool {
+	text, _ := value.(string)
+	return flagPattern.MatchString(text)
+}
+
+// readFlag reads the flag at the start of some words, and returns the number of its words.
+func (item *listItem) readFlag(words []any) int {
+	name, value, hasValue := strings.Cut(fmt.Sprint(words[0]), "=")
+	item.name = name
+	item.step.IsFlag = true
+	if hasValue {
+		item.flagValue = fields.Some(value)
+		return 1
+	}
+	if len(words) == 1 || isFlag(words[1]) {
+		return 1
+	}
+	next, isText := words[1].(string)
+	if !isText {
+		return 1
+	}
+	item.value = words[:2]
+	item.flagValue = fields.Some(next)
+	return 2
+}
+
+// rankTitleKeys rates how well each field names the items of a list. A field that calls itself a name is best.
+// Then comes the one with the most different values.
+func rankTitleKeys(list []any) map[string]int {
+	type keyValue struct{ key, value string }
+	seen := map[keyValue]bool{}
+	ranks := map[string]int{}
+	for _, item := range list {
+		for key, value := range asMap(item) {
+			text, _ := value.(string)
+			if seen[keyValue{key, text}] || !namePattern.MatchString(text) {
+				continue
+			}
+			seen[keyValue{key, text}] = true
+			if ranks[key] == 0 && strings.HasSuffix(strings.ToLower(key), "name") {
+				ranks[key] = len(list)
+			}
+			ranks[key]++
+		}
+	}
+	return ranks
+}
+
+// findTitle returns the value that names an item best, or "".
+func findTitle(item map[string]any, ranks map[string]int) string {
+	title := ""
+	best := 0
+	for _, key := range fields.SortedKeys(item) {
+		text, _ := item[key].(string)
+		if ranks[key] > best && namePattern.MatchString(text) {
+			title = text
+			best = ranks[key]
+		}
+	}
+	return title
+}
+
+// nameItems returns a word for each item, to show their order.
+func nameItems(items []*listItem) fields.Value {
+	names := make([]any, len(items))
+	for i, item := range items {
+		switch {
+		case !item.step.ByPosition:
+			names[i] = item.name
+		case asMap(item.value) != nil:
+			names[i] = cmp.Or(item.step.Title, "#"+item.step.Name)
+		default:
+			names[i] = item.value
+		}
+	}
+	return fields.Some(names)
+}
+
+func encodeValue(value any) string {
+	text, err := object.EncodeJSON(value)
+	if err != nil {
+		return fmt.Sprint(value)
+	}
+	return string(text)
+}

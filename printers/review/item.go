@@ -1,0 +1,180 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// item is a changed field of an entry. Without a label, it is a remark, or a row with the brief text.
+type item struct {
+	label  label
+	change report.Change
+	// brief replaces the values.
+	brief  styled
+	remark piece
+	// asLines shows the values as removed and added lines, even if they fit on one line.
+	asLines bool
+	// hunk is set if the item is one part of a changed text.
+	hunk *hunk
+	// isShareable says that the item may be shown once for all objects that have it.
+	isShareable bool
+	// isLostField is set for a field or a version that a CRD loses.
+	isLostField bool
+	// where has rows with the places of a repeated change, if its label and its entry don't name them.
+	where []string
+	// hasHeading is set if the neighbours of the item have the same places.
+	hasHeading bool
+}
+
+func (it item) isField() bool { return it.label != nil }
+
+// isText reports whether the item changes lines of a text that exists on both sides.
+func (it item) isText() bool {
+	_, _, hasTexts := it.change.Texts()
+	return hasTexts && it.brief == nil && (isMultiline(it.change.Before) || isMultiline(it.change.After))
+}
+
+// describeChanges returns the items of an object. It counts the minor changes of a CRD instead.
+func (o layout) describeChanges(r report.Object, changes []report.Change) ([]item, minorCounts) {
+	var items []item
+	var counts minorCounts
+	labels := newLabeler(r)
+	for _, c := range changes {
+		if class := r.ClassifyMinor(c); class != report.NotMinor {
+			counts[class]++
+			continue
+		}
+		it := o.describeChange(labels, c)
+		parts := splitDocument(it)
+		if parts == nil {
+			items = append(items, it)
+			continue
+		}
+		for _, part := range parts {
+			items = append(items, o.describeChange(labels, part))
+		}
+		it.label = labels.newLabel(c.Path)
+		it.brief = as(styleNote, "other lines only move or change their format ("+o.fullView+" shows them)")
+		items = append(items, it)
+	}
+	return items, counts
+}
+
+func (o layout) describeChange(labels labeler, c report.Change) item {
+	r := labels.object
+	it := item{
+		label:       labels.newLabel(c.Path),
+		change:      c,
+		remark:      o.remarkOn(c.Difference),
+		isShareable: r.Op == plan.OpUpdate && c.IsRoutine(),
+		isLostField: r.LosesField(c),
+	}
+	switch {
+	case c.Difference.Added && !c.After.OK: // the section of added fields has the value
+		it.brief = as(styleOld, "- added by hand")
+	case c.Renamed:
+		it.brief = styled{{Text: "renamed from "}, {formatValue(c.Before), styleOld}}
+	case c.Reordered:
+		it.label = it.label.with(", order")
+	case isCiphertext(r, c):
+		it.brief = describeCiphertext(c)
+	case c.IsChecksum() && c.IsRoutine():
+		it.brief = as(styleNote, "changed")
+	case c.Path.IsVariable():
+		it.change.Before = unwrapVariable(c.Before)
+		it.change.After = unwrapVariable(c.After)
+	default:
+		it.brief = describeSchemaPart(r, c)
+	}
+	if it.isText() {
+		it.label = labels.newTextLabel(c.Path)
+	}
+	if o.Explain && c.Difference.Because != "" {
+		it.addRemark(printers.CleanCell(c.Difference.Because))
+	}
+	return it
+}
+
+func (it *item) addRemark(text string) {
+	it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+text, "; "), cmp.Or(it.remark.Style, styleNote)}
+}
+
+// source describes where a variable gets its value.
+type source string
+
+// unwrapVariable returns the value of a variable, or its source. It leaves unusual variables as they are.
+func unwrapVariable(variable fields.Value) fields.Value {
+	body, isMap := variable.V.(map[string]any)
+	switch {
+	case isMap && len(body) == 0:
+		return fields.Some("")
+	case len(body) != 1:
+		return variable
+	case body["value"] != nil:
+		return fields.Some(body["value"])
+	case body["valueFrom"] == nil:
+		return variable
+	}
+	from := fields.MapAt(body, "valueFrom")
+	for field, kind := range map[string]string{"secretKeyRef": "Secret", "configMapKeyRef": "ConfigMap"} {
+		ref := fields.MapAt(from, field)
+		if len(from) == 1 && len(ref) == 2 && ref["name"] != nil && ref["key"] != nil {
+			return fields.Some(source(fmt.Sprintf("(%s %s, key %s)", kind, flow(ref["name"]), flow(ref["key"]))))
+		}
+	}
+	return fields.Some(source("(from " + flow(body["valueFrom"]) + ")"))
+}
+
+// isCiphertext reports whether a change is about the encrypted values of a SealedSecret. Each has hundreds of random characters.
+func isCiphertext(r report.Object, c report.Change) bool {
+	return r.Kind == "SealedSecret" && len(c.Path) >= 2 && c.Path[0].Name == "spec" && c.Path[1].Name == "encryptedData"
+}
+
+func describeCiphertext(c report.Change) styled {
+	switch {
+	case !c.Before.OK:
+		return as(styleNew, "+ (encrypted)")
+	case !c.After.OK:
+		return as(styleOld, "- (encrypted)")
+	}
+	return as(styleUpdate, "changed (encrypted)")
+}
+
+// remarkOn returns a remark with the facts that the values of a change don't show.
+func (o layout) remarkOn(d plan.Difference) piece {
+	switch d.Verdict {
+	case plan.VerdictDrift:
+		return piece{"drift: " + cmp.Or(o.authors(d.Authors), printers.DescribeUnknownAuthor(d)), styleDrift}
+	case plan.VerdictConflict:
+		return piece{"conflict: owner " + cmp.Or(o.authors(d.Authors), "unknown"), styleBad}
+	case plan.VerdictImmutable:
+		return piece{"immutable", styleBad}
+	case plan.VerdictChange:
+		if o.DescribeForeignAuthors(d) != "" {
+			return piece{"live value set by " + printers.FormatManagers(d.Authors), styleNote}
+		}
+	}
+	return piece{o.Comment(d), styleNote}
+}
+
+// authors names managers with the age of their last write.
+func (o layout) authors(all []compare.Author) string {
+	var parts []string
+	for _, a := range all {
+		text := printers.FormatAuthor(a)
+		if a.Time != nil {
+			text += ", " + duration.ShortHumanDuration(max(o.Now.Sub(*a.Time), 0)) + " ago"
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,96 @@
+package review
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// maxRestartNames is the number of restarting workloads that a block names.
+const maxRestartNames = 12
+
+func (it item) restartsPods() bool { return it.change.Difference.RestartsPods }
+
+// describeRestart returns a part of a heading. restart is zero if the plan has no such effect.
+func describeRestart(restart plan.Finding) string {
+	switch {
+	case !restart.IsRecreate:
+		return cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")
+	case restart.RestartedPods == 0:
+		return "stops its Pods first (Recreate)"
+	}
+	return "stops " + wording.Count(restart.RestartedPods, "Pod") + " first (Recreate)"
+}
+
+// countPods returns a text such as "9 Pods". If a number is unknown, the pronoun takes its place.
+func countPods(workloads []*entry, pronoun string) string {
+	if slices.ContainsFunc(workloads, lacksPodCount) {
+		return pronoun + " Pods"
+	}
+	sum := 0
+	for _, e := range workloads {
+		sum += e.restart.RestartedPods
+	}
+	return wording.Count(sum, "Pod")
+}
+
+func lacksPodCount(e *entry) bool { return e.restart.RestartedPods == 0 }
+
+// restarts names the restarting workloads of blocks.
+type restarts struct {
+	layout
+	// isKnown has the workloads whose restart the view already shows, with the strategy Recreate.
+	isKnown map[*entry]bool
+}
+
+// describe returns a fact for the line of some objects, or rows that name the workloads. The fact is enough if the
+// listed objects show which ones restart.
+func (r restarts) describe(n namer, restarted, listed []*entry) (fact string, rows []styled) {
+	stopping := slice.Filter(restarted, func(e *entry) bool { return e.restart.IsRecreate && !r.isKnown[e] })
+	rolling := subtract(restarted, stopping)
+	switch {
+	case len(rolling) == 0:
+	case len(restarted) == 1 && len(listed) == 1:
+		fact = "restarts " + countPods(restarted, "its")
+	case len(restarted) == len(listed), areAllOfTheirKinds(restarted, listed) && !slices.ContainsFunc(restarted, lacksPodCount):
+		fact = "restarts " + countPods(restarted, "their")
+	default:
+		rows = append(rows, r.nameWorkloads("restarts "+countPods(rolling, "the")+" of ", n, rolling))
+	}
+	if len(stopping) > 0 {
+		rows = append(rows, r.nameWorkloads("stops "+countPods(stopping, "the")+" first (Recreate): ", n, stopping))
+	}
+	for _, e := range restarted {
+		r.isKnown[e] = true
+	}
+	return fact, rows
+}
+
+func (r restarts) nameWorkloads(head string, n namer, workloads []*entry) styled {
+	return append(unstyled(head), r.listSome(n, workloads, maxRestartNames)...)
+}
+
+// areAllOfTheirKinds reports whether the listed objects include some workloads, and no others of their kinds.
+func areAllOfTheirKinds(workloads, listed []*entry) bool {
+	kinds := map[string]bool{}
+	for _, e := range workloads {
+		kinds[e.object.Kind] = true
+	}
+	isSibling := func(e *entry) bool { return kinds[e.object.Kind] }
+	return len(listed) > 0 && !slices.ContainsFunc(subtract(listed, workloads), isSibling)
+}
+
+// listRestarted returns the entries in which one of the occurrences restarts Pods.
+func listRestarted(all []occurrence) []*entry {
+	var entries []*entry
+	for _, c := range all {
+		if c.item.restartsPods() {
+			entries = append(entries, c.entry)
+		}
+	}
+	return removeRepeats(entries)
+}

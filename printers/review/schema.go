@@ -1,0 +1,90 @@
+package review
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// minorCounts has the number of changes to CRDs for each report.MinorChange.
+type minorCounts [report.MinorListType + 1]int
+
+func (m minorCounts) describe(fullView string) styled {
+	nouns := map[report.MinorChange]string{
+		report.MinorOptionalField: "new optional field",
+		report.MinorDescription:   "changed description",
+		report.MinorPrinterColumn: "printer column change",
+		report.MinorListType:      "restated default list type",
+	}
+	var parts []string
+	for class, n := range m {
+		if n > 0 {
+			parts = append(parts, wording.Count(n, nouns[report.MinorChange(class)]))
+		}
+	}
+	return styled{{Text: strings.Join(parts, ", ")}, {" (" + fullView + " shows them)", styleNote}}
+}
+
+// takeMinorChanges returns one block with the counts of all updated CRDs. A single CRD gets a row instead.
+func (o layout) takeMinorChanges(entries []*entry) []*entry {
+	counted := slice.Filter(entries, func(e *entry) bool { return e.minor != minorCounts{} })
+	members := slice.Filter(counted, func(e *entry) bool { return e.object.Op == plan.OpUpdate })
+	if len(members) < 2 {
+		members = nil
+	}
+	for _, e := range subtract(counted, members) {
+		afterFields := len(slice.Filter(e.items, item.isField))
+		e.items = slices.Insert(e.items, afterFields, item{brief: e.minor.describe(o.fullView)})
+	}
+	if members == nil {
+		return nil
+	}
+	var sum minorCounts
+	for _, e := range members {
+		for class, n := range e.minor {
+			sum[class] += n
+		}
+	}
+	block := o.newBlock(members)
+	o.addNames(block, false)
+	block.addRow(sum.describe(o.fullView))
+	return []*entry{block}
+}
+
+// describeSchemaPart describes a field or a version that a CRD gains or loses, without its schema. It returns nil for
+// other changes.
+func describeSchemaPart(r report.Object, c report.Change) styled {
+	if !r.IsDefinition() || c.Before.OK == c.After.OK {
+		return nil
+	}
+	place, _ := r.LocateInSchema(c.Path)
+	body, _ := c.After.V.(map[string]any)
+	switch {
+	case c.Path.IsVersion() && c.Before.OK:
+		return as(styleOld, "- version")
+	case c.Path.IsVersion():
+		return as(styleNew, "+ version"+listKeywords(body, "served", "storage", "deprecated"))
+	case !place.IsField():
+		return nil
+	case c.Before.OK:
+		return as(styleOld, "- field")
+	case r.IsRequired(c.Path):
+		return as(styleNew, "+ required field"+listKeywords(body, "default"))
+	}
+	return as(styleNew, "+ field"+listKeywords(body, "default"))
+}
+
+func listKeywords(body map[string]any, keys ...string) string {
+	text := ""
+	for _, key := range keys {
+		if value := fields.Get(body, key); value.OK {
+			text += ", " + key + ": " + limitLength(flow(value.V))
+		}
+	}
+	return text
+}
