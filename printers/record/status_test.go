@@ -37,7 +37,7 @@ func TestStatusGolden(t *testing.T) {
 func TestDifferencesTakeFiveLines(t *testing.T) {
 	items := []facts.Difference{
 		{Type: facts.InAdmission, Action: facts.Added, Path: "containers[app].resources.limits.memory", After: "32Mi", Author: "LimitRange defaults"},
-		{Type: facts.InTemplate, Action: facts.Changed, Path: "containers[app].image", Before: "web:1", After: "web:\x1b2", Revision: 3},
+		{Type: facts.InTemplate, Action: facts.Changed, Path: "containers[app].image", Before: "web:1@sha256:0123456789abcdef", ShownBefore: "web:1@0123456789ab…", After: "web:\x1b2", Revision: 3},
 		{Type: facts.InSetting, Action: facts.Written, Kind: "Secret", Name: "db", Keys: []string{"a", "b"}, Author: "vault", Time: *printertest.MinutesAgo(5)},
 		{Type: facts.InObject, Action: facts.Created, Kind: "Service", Name: "shop", Revision: 3},
 		{Type: facts.InTemplate, Action: facts.Removed, Path: "containers[app].env[MODE]", Before: "fast"},

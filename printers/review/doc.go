@@ -1,5 +1,18 @@
 // Package review prints a plan for a reviewer: on a terminal, as Markdown, as HTML, and as a list for
 // selecting objects.
 //
-//	report.Object.Changes ─→ entries ─ share ─→ styled lines ─→ Review, ListBlocks, Markdown or HTML
+//	report.Object.Changes ─→ entries with items ─ group ─→ styled lines ─→ Review, ListBlocks, Markdown or HTML
+//
+//	entry.go, item.go, label.go   one object with all its changes
+//	group.go                      the steps of the grouping, which all views share
+//	equal.go, texts.go            which changes are the same, also in the lines of a text
+//	version_labels.go, schema.go, predecessor.go   what is counted, or joined with a new name
+//	members.go, places.go, sections.go, restarts.go   how a block names its objects, their containers and their restarts
+//	layout.go, value.go, hunks.go, words.go, fill.go   rows
+//
+// # Invariants
+//
+//   - Each distinct new value is shown. Only version labels, checksums and the minor changes of CRDs are counted instead.
+//   - Drift, conflicts, replacements and refusals stay with their object. A masked value equals no other.
+//   - The width of a screen doesn't decide which changes are the same.
 package review

@@ -48,7 +48,7 @@ func TestEveryViewShowsEscapedEffects(t *testing.T) {
 	}
 }
 
-func TestStrategyRecreateIsInTheHeadingEvenIfTheChangeIsShared(t *testing.T) {
+func TestStrategyRecreateIsNamedEvenIfTheChangeIsShared(t *testing.T) {
 	r := &report.Plan{}
 	for _, name := range []string{"a", "b", "c"} {
 		o := updateOf(name, "old", "new")
@@ -63,7 +63,7 @@ func TestStrategyRecreateIsInTheHeadingEvenIfTheChangeIsShared(t *testing.T) {
 	}
 	var out strings.Builder
 	require.NoError(t, Review(r, printers.DefaultOptions(&out)))
-	assert.Regexp(t, `(?m)^~ Deployment shop/a .*stops 2 Pods first \(Recreate\)$`, out.String())
+	assert.Contains(t, out.String(), "restarts 6 Pods\n    a, b, c\n    stops 2 Pods first (Recreate): a\n")
 	assert.NotContains(t, out.String(), "shop/b  ")
 	assert.NotContains(t, out.String(), printers.EffectsTitle)
 }

@@ -97,7 +97,7 @@ func (o layout) listFolds(r *report.Plan) ([]fold, error) {
 // newFold returns the part for an entry. A refusal starts with its reason, since a long part loses its end.
 func (o layout) newFold(e *entry) (fold, error) {
 	f := fold{
-		summary:  "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()),
+		summary:  strings.TrimSpace("<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String())),
 		open:     e.attention == attentionRefusal,
 		isUrgent: e.attention >= attentionLostField,
 	}

@@ -3,6 +3,7 @@ package review
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -82,7 +83,9 @@ func TestContentOfNewObjectsOnlyGetsTheRemainingRoom(t *testing.T) {
 		assert.Regexp(t, `incomplete.*The YAML of new objects is shortened or left out in \d+ entr`, text, size)
 		if size[0] <= 300 {
 			assert.Equal(t, 500, strings.Count(text, "a changed line"), size)
-			assert.Equal(t, len(all), strings.Count(text, "<b><code>"), size)
+			for _, o := range all {
+				assert.Regexp(t, `[ /]`+o.Name+`[,<\n]`, text, size)
+			}
 			assert.Contains(t, text, "line of tiny", size)
 			assert.Contains(t, text, "line of large-", size)
 		}
@@ -93,4 +96,42 @@ func TestShortenedRefusalKeepsItsReason(t *testing.T) {
 	refused := updateOf("refused", "", strings.Repeat("a changed line\n", 10000))
 	refused.Op, refused.Reason = plan.OpBlocked, "the policy denies it"
 	assert.Regexp(t, `(?s)<details open>.*the policy denies it.*more lines`, shownBy(t, Markdown, 0, refused))
+}
+
+func TestCommentWrapsNoChangedLine(t *testing.T) {
+	before := "rule for the path /checkout from the office network and from the warehouse network on weekdays: allow"
+	after := "policy about every request that reaches this proxy through the public load balancer at any hour: deny"
+	for _, around := range []string{"", "listen 8080\n"} {
+		text := shownBy(t, Markdown, 0, updateOf("proxy", around+before+"\n", around+after+"\n"))
+		assert.Regexp(t, `(?m)^-.*allow.*\n\+.*deny`, text)
+	}
+}
+
+func TestEverydayReleaseNeedsNoClick(t *testing.T) {
+	r := loadChange(t, "one-change-in-many-containers")
+	r.Objects = append(r.Objects, loadChange(t, "new-workload-keeps-its-image").Objects...)
+	r.Remarks = plan.Findings{plan.Note(plan.TypeInput, "a file is ignored")}
+	text := show(t, Markdown, 0, r)
+	visible := regexp.MustCompile(`(?s)(<details><summary>.*?</summary>).*?</details>`).ReplaceAllString(text, "$1")
+	assert.Regexp(t, `(?s)southwest.*somebody-else/importer:nightly.*a file is ignored`, visible)
+	assert.Contains(t, visible, "importer-0, importer-1")
+	assert.NotContains(t, visible, "apiVersion")
+}
+
+func TestCutKeepsLossesBeforeDetails(t *testing.T) {
+	all := loadChange(t, "schema-details-are-counted").Objects
+	for i := range 200 {
+		replaced := updateOf(fmt.Sprint("replaced-", i), "", strings.Repeat(fmt.Sprintln("a detail of", i), 100))
+		replaced.Op = plan.OpReplace
+		all = append(all, replaced, updateOf(fmt.Sprint("edited-", i), "", strings.Repeat(fmt.Sprintln("line", i), 50)))
+	}
+	for i := range 1000 {
+		all = append(all, report.Object{Kind: "Secret", Name: fmt.Sprint("deleted-", i), Op: plan.OpDelete})
+	}
+	text := shownBy(t, Markdown, 0, all...)
+	assert.LessOrEqual(t, len(text), printers.MaxCommentBytes)
+	assert.Equal(t, 1000, strings.Count(text, "deleted-"))
+	assert.Equal(t, 200, strings.Count(text, "/replaced-"))
+	assert.Contains(t, text, "spec.timer  - field")
+	assert.Contains(t, text, "This comment is incomplete")
 }

@@ -90,20 +90,23 @@ func (p places) describeNames(objects namer) (rows []string, namesAllObjects boo
 	var others []string
 	largest := len(slices.MaxFunc(alike.groups, func(a, b []*entry) int { return len(a) - len(b) }))
 	for i, entries := range alike.groups {
-		inner := alike.keys[i]
-		switch {
-		case inner != "":
-			inner = ": " + inner
-		case p.areContainers:
-			inner = ": the only container"
-		}
 		if others == nil && len(entries) == largest && largest >= minSharers {
-			others = []string{"in the others" + inner}
+			others = []string{p.formatRow("the others", alike.keys[i])}
 		} else {
-			rows = append(rows, "in "+objects.list(entries)+inner)
+			rows = append(rows, p.formatRow(objects.list(entries), alike.keys[i]))
 		}
 	}
 	return append(rows, others...), others == nil
+}
+
+func (p places) formatRow(objects, names string) string {
+	switch {
+	case names == "":
+		return "in " + objects
+	case p.areContainers:
+		return "in " + names + " of " + objects
+	}
+	return "in " + objects + ": " + names
 }
 
 func (p places) joinNames(names []string) string {

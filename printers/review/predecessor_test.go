@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
 
-func TestReferencesAndChecksumsTakeOneLine(t *testing.T) {
+func TestNewNameIsOneEntryUnlessItsPartsHaveMoreToSay(t *testing.T) {
 	body := func(name, digit string) map[string]any {
 		return printertest.Body(t, fmt.Sprintf("{a: %s, b: %[1]s, annotations: {checksum/config: %q, commit: %[2]q}}", name, strings.Repeat(digit, 40)))
 	}
@@ -23,15 +23,18 @@ func TestReferencesAndChecksumsTakeOneLine(t *testing.T) {
 		Name: "c-old", Before: map[string]any{"timeout": "30s"}, After: map[string]any{"timeout": "30ms"},
 	}}
 	text := shownBy(t, Review, 200, successor, user("web"))
-	assert.Regexp(t, `\+ ConfigMap shop/c-new +1 change, new name \(was c-old\)\n +timeout +30s → 30ms\n`, text)
-	assert.Regexp(t, `4 changes\n +annotations.commit .*\n +2 references, 1 checksum +now point to c-new; checksum/config changed\n\n`, text)
-
-	assert.Contains(t, shownBy(t, Review, 200, successor, user("a"), user("b"), user("c")), "The same 4 changes in 3 objects")
+	assert.Contains(t, text, "+ ConfigMap shop/c-new  replaces c-old\n    timeout  30s → 30ms\n    used by Deployment web\n")
+	assert.NotContains(t, text, "c-old → c-new")
 	assert.Contains(t, shownBy(t, Review, 200, user("web")), "c-old → c-new", "the selection lacks the ConfigMap")
+
+	old := report.Object{Kind: "ConfigMap", Namespace: "shop", Name: "c-old", Op: plan.OpDelete}
+	assert.Equal(t, 1, strings.Count(shownBy(t, Review, 200, successor, old), "c-old"))
+	old.Notes = []string{"a Job still uses it"}
+	assert.Contains(t, shownBy(t, Review, 200, successor, old), "- ConfigMap shop/c-old  succeeded by c-new\n    a Job still uses it\n")
 
 	existing := successor
 	existing.Op = plan.OpNone
-	assert.Regexp(t, `= ConfigMap shop/c-new +used again, 1 change from c-old\n +timeout +30s → 30ms\n`, shownBy(t, Review, 200, existing))
+	assert.Contains(t, shownBy(t, Review, 200, existing), "= ConfigMap shop/c-new  used again, replaces c-old\n    timeout  30s → 30ms\n")
 
 	drifted := user("web")
 	drifted.Differences = []plan.Difference{{Path: ".a", Verdict: plan.VerdictDrift}}

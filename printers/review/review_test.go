@@ -29,11 +29,7 @@ func updateOf(name string, before, after any) report.Object {
 
 func shownBy(t testing.TB, view func(*report.Plan, printers.Options) error, columns int, objects ...report.Object) string {
 	t.Helper()
-	var out bytes.Buffer
-	o := printertest.Options(&out)
-	o.Columns, o.Context = columns, 1
-	require.NoError(t, view(printertest.Restored(&report.Plan{Objects: objects}), o))
-	return out.String()
+	return show(t, view, columns, printertest.Restored(&report.Plan{Objects: objects}))
 }
 
 func TestReviewGolden(t *testing.T) {

@@ -26,6 +26,6 @@ func TestVersionLabelsComeLastInMarkdown(t *testing.T) {
 		updateOf("edited", "a", "b"),
 		newConfigMap("added", 1),
 	)
-	order := []string{"moved", "edited", "added", "shared-1", "single"}
+	order := []string{"moved", "edited", "added", "4 ConfigMaps in shop</code></b> <code>version labels"}
 	assert.Regexp(t, "(?s)"+strings.Join(order, ".*"), comment)
 }

@@ -73,6 +73,7 @@ func LargeObjects() []Shape {
 		{"lines", 2000, newObject("v1", "ConfigMap", "lines", `data: {file: "<<line #\nversion # @\n>>"}`)},
 		{"variables", 300, newDeployment("variables", `env: [<<{name: V#, value: "@"}, >>]`)},
 		{"arguments", 500, newDeployment("arguments", "args: [<<--same-#, --flag-#=@, >>]")},
+		{"renamed variables", 300, newDeployment("renamed", `env: [<<{name: V#_@, value: "https://shop.example/#"}, >>]`)},
 		{"rules", 200, newRole("rules", `<<{apiGroups: [g#.example], resources: [things@], verbs: [get]}, >>`)},
 	}
 }
@@ -84,6 +85,8 @@ func ManyObjects() []Shape {
 		{"secrets", 300, "<<" + newObject("v1", "Secret", "secret-#", "stringData: {password: password-#-@}") + ">>"},
 		{"generated names", 100, "<<" + newObject("v1", "ConfigMap", "config#-HASH", `data: {v: "@"}`) +
 			newDeployment("reader-#", "envFrom: [{configMapRef: {name: config#-HASH}}]") + ">>"},
+		{"equal changes", 100, "<<" + newDeployment("app-#", `args: [--level=@, --id=#], env: [{name: A, value: "@"}]}, {name: c#, image: "app-#:@"`) +
+			newObject("v1", "ConfigMap", "board-#, labels: {version: v@}", `data: {board-#: "title: #\nplugin: @\nid: #\nquery: q#[@m]\n"}`) + ">>"},
 		{"roles", 200, "<<" + newRole("role-#", `{apiGroups: [""], resources: [secrets], resourceNames: [s@], verbs: [get]}`) + ">>"},
 		{"broken links", 100, "<<" + newObject("v1", "Service", "app-#", "spec: {clusterIP: None, ports: [{name: p@, port: 80}]}") +
 			newObject("networking.k8s.io/v1", "Ingress", "app-#", "spec: {defaultBackend: {service: {name: app-#, port: {name: p1}}}}") + ">>"},

@@ -167,6 +167,21 @@ func TestValuesAreMaskedOrWithheld(t *testing.T) {
 	}
 }
 
+func TestScreenGetsShortHashes(t *testing.T) {
+	workload := fixture.Objects(t, newDeployment("a", ""))[0]
+	s := search{workload: workload.Unstructured(), ref: workload.Ref()}
+	parse := func(tag, digit string) map[string]any {
+		image := "registry.example.com/shop/web:" + tag + "@sha256:" + strings.Repeat(digit, 64)
+		return fixture.Objects(t, "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: app, image: '"+image+"'}]}}")[0].Body
+	}
+	before := parse("1", "a")
+	after := parse("2", "b")
+	it := s.describe(compareTemplates(before, after)[0], s.maskSides(before, after), true)
+	assert.Equal(t, "registry.example.com/shop/web:1@aaaaaaaaaaaa…", it.ShownBefore)
+	assert.Equal(t, "registry.example.com/shop/web:2@bbbbbbbbbbbb…", it.ShownAfter)
+	assert.Contains(t, it.After, "2@sha256:bbbbbbbbbbbbb", "JSON keeps its digits")
+}
+
 func TestOnlyAnOrderWithAnEffectDiffers(t *testing.T) {
 	parse := func(items string) map[string]any {
 		return fixture.Objects(t, "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {volumes: "+items+", containers: [{name: app, env: "+items+"}]}}")[0].Body

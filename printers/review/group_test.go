@@ -1,0 +1,171 @@
+package review
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"html"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"text/template"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
+)
+
+// loadChange compares the two sides of a template in testdata/changes. There, {{pick OLD NEW}} is the value of a side.
+func loadChange(t *testing.T, name string) *report.Plan {
+	t.Helper()
+	load := func(isNew bool) []object.Object {
+		functions := template.FuncMap{
+			"list": func(items ...any) []any { return items },
+			"hash": func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) },
+			"pick": func(before, after any) any { return map[bool]any{false: before, true: after}[isNew] },
+		}
+		dir := filepath.Join("testdata", "changes")
+		parsed, err := template.New(name+".yaml").Funcs(functions).ParseFiles(filepath.Join(dir, name+".yaml"), filepath.Join(dir, "workload.tmpl"))
+		require.NoError(t, err)
+		var text bytes.Buffer
+		require.NoError(t, parsed.Execute(&text, isNew))
+		set, err := yamlio.Load(&text, name)
+		require.NoError(t, err)
+		return set.Objects
+	}
+	return report.New(planner.Against(load(true), load(false), nil, nil), mask.Default())
+}
+
+func show(t testing.TB, view func(*report.Plan, printers.Options) error, columns int, r *report.Plan) string {
+	t.Helper()
+	var out bytes.Buffer
+	o := printertest.Options(&out)
+	o.Columns = columns
+	o.Context = 1
+	require.NoError(t, view(r, o))
+	return out.String()
+}
+
+var (
+	yamlOfPage = regexp.MustCompile(`(?s)<summary>YAML</summary>.*?</details>`)
+	tag        = regexp.MustCompile(`<[^>]*>`)
+)
+
+// readPage returns the text of a page without the YAML of its objects.
+func readPage(page string) string {
+	_, body, _ := strings.Cut(page, "<main>")
+	return html.UnescapeString(tag.ReplaceAllString(yamlOfPage.ReplaceAllString(body, ""), ""))
+}
+
+func TestEachChangeAppearsOnce(t *testing.T) {
+	for name, c := range map[string]struct {
+		maxRows int
+		// once are in each view once, and hidden are in none.
+		once, hidden []string
+	}{
+		"items-have-names":                  {14, []string{"[PaymentsFail]", "[PaymentsFail #2]", "[orders:rate]", "[--keep-days]  30 → 3"}, []string{"rules[1]", "args[3]"}},
+		"digest-follows-the-tag":            {9, []string{"platform/gateway:v3.1.0@", "v3.2.0@", "0002"}, nil},
+		"moved-items-show-their-difference": {9, []string{"- get, list on ovens", "+ delete on cronjobs, jobs", "from main", "reckless"}, []string{"trays", "1Gi"}},
+		"order-stays-visible":               {14, []string{"http, order", "initContainers, order", "args, order", "LAST now first", "inserted as item 1"}, nil},
+		"new-workload-keeps-its-image":      {13, []string{"on secrets named feed", "+ 4 ServiceAccounts"}, nil},
+		"one-change-in-many-containers":     {15, []string{"southwest", ":1 → 2", "legacy:3", "in all but export", "container app"}, nil},
+		"variables-show-their-values":       {8, []string{"(Secret app, key host) → shop.example", "env[OLD]  - true", "env[NEW]  + true"}, []string{"{value"}},
+		"one-edit-in-many-lines":            {18, []string{"8.0.0", "60 times", "[1m]", "orders_refunded"}, nil},
+		"rare-edit-keeps-its-context":       {24, []string{"search:", "payments:", "reviews:", "audit:"}, nil},
+		"moved-blocks-in-a-text":            {50, []string{"jobs, order", "# often"}, nil},
+		"schema-details-are-counted":        {25, []string{"spec.timer  - field", "spec.door.lock  - field", "120 restated", "1.5.0"}, []string{"atomic"}},
+		"version-labels-are-one-block":      {14, []string{"1.14.0 → 1.15.0", "14 changed checksums", "gateway-11", "and 2 more"}, nil},
+		"many-versions-take-six-rows":       {8, []string{"more versions", "and 28 more"}, nil},
+		"generated-name-is-one-entry":       {5, []string{"which is deleted", "30s → 10s", "Deployment web, worker"}, nil},
+		"masked-values-stay-apart":          {8, nil, []string{"3 Secrets", "staple"}},
+		"own-names-and-deletions":           {16, []string{ownName, "default → admin", "- 30 ConfigMaps"}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := loadChange(t, name)
+			screen := show(t, Review, 100, r)
+			printertest.Golden(t, filepath.Join("changes", name), []byte(screen))
+			assert.LessOrEqual(t, strings.Count(screen, "\n"), c.maxRows)
+			comment := show(t, Markdown, 0, r)
+			for view, text := range map[string]string{"screen": screen, "comment": comment, "page": readPage(show(t, HTML, 0, r))} {
+				shown, _, _ := strings.Cut(text, "YAML of the grouped objects")
+				for _, words := range c.once {
+					assert.Equal(t, 1, strings.Count(shown, words), "%q in the %s", words, view)
+				}
+				for _, words := range c.hidden {
+					assert.NotContains(t, shown, words, view)
+				}
+			}
+			for line := range strings.Lines(show(t, Review, 60, r)) {
+				assert.LessOrEqual(t, ansi.StringWidth(line), 60, line)
+			}
+		})
+	}
+}
+
+func TestNoNameIsSplitIfItFitsOnARow(t *testing.T) {
+	r := loadChange(t, "new-workload-keeps-its-image")
+	for columns := 62; columns <= 120; columns++ {
+		screen := show(t, Review, columns, r)
+		for _, name := range []string{"shop-production/storefront-holiday-import", "registry.example.com/somebody-else/importer:nightly", "registry.example.com/platform/wait:1@"} {
+			require.Contains(t, screen, name, "%d columns", columns)
+		}
+	}
+}
+
+func TestTwoEqualChangesStayWithTheirObjectsIfThatIsShorter(t *testing.T) {
+	a := updateOf("a", "old", "new")
+	b := updateOf("b", "old", "new")
+	assert.Contains(t, shownBy(t, Review, 100, a, b), "~ 2 ConfigMaps in shop\n    a, b\n    v  old → new\n")
+	a.After["own"] = "x"
+	b.After["own"] = "y"
+	assert.Equal(t, 2, strings.Count(shownBy(t, Review, 100, a, b), "old → new"))
+}
+
+func TestChangeOfSeveralManifestsAppearsOnce(t *testing.T) {
+	var all []report.Object
+	for _, name := range []string{"a", "b", "c"} {
+		o := updateOf(name, "old", "new")
+		o.Manifest = name
+		all = append(all, o)
+	}
+	all[1].After["own"] = "x"
+	assert.Regexp(t, `^Manifest a, b, c\n~ 3 ConfigMaps in shop\n.*\n.*\n\nManifest b\n~ ConfigMap shop/b\n`, shownBy(t, Review, 100, all...))
+}
+
+func TestRenamingNeverHidesDrift(t *testing.T) {
+	variable := func(name string) any {
+		return []any{map[string]any{"name": name, "value": "https://shop.example/api"}}
+	}
+	o := updateOf("a", variable("BY_HAND"), variable("IN_FILES"))
+	o.Differences = []plan.Difference{
+		{Path: `.v[name="BY_HAND"]`, Verdict: plan.VerdictRemove},
+		{Path: `.v[name="IN_FILES"]`, Verdict: plan.VerdictChange},
+	}
+	assert.Contains(t, shownBy(t, Review, 100, o), "shop/a\n    v[IN_FILES]  renamed from BY_HAND\n\n")
+	o.Differences[1].Verdict = plan.VerdictDrift
+	assert.Regexp(t, `    v\[BY_HAND\]  - .*\n  \* v\[IN_FILES\]  \+ .*drift`, shownBy(t, Review, 100, o))
+}
+
+func TestSelectionListsEachObjectWithAllItsChanges(t *testing.T) {
+	var choices []Choice
+	for _, o := range loadChange(t, "one-change-in-many-containers").Objects {
+		choices = append(choices, Choice{Object: o})
+	}
+	m := newChooser(choices, printers.Options{})
+	m.press("down")
+	m.press("space")
+	screen := m.View().Content
+	assert.Contains(t, screen, "> [ ] ~ Deployment shop/worker  3 changes, restarts Pods")
+	assert.Contains(t, screen, "env[REGION]  north → southwest")
+	assert.Contains(t, screen, "8 of 9 selected")
+}
