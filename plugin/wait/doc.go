@@ -23,6 +23,7 @@
 //	first_wait.go, ending.go   the transitions of a waiting subject
 //	confirmation.go, doubt.go  those of a watched one
 //	judge.go, reload.go        the verdict on one state of an object
+//	old_deadline.go            the exceeded deadline of a Deployment's earlier release
 //	first_answer.go            the longer wait for a known operator
 //	unknown.go                 a subject that can't be read
 //	containers.go              the history of each container

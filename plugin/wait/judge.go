@@ -35,11 +35,16 @@ type judge struct {
 	mustAnswer bool
 	// unanswered is the object after the write, until the operator has answered it.
 	unanswered *unstructured.Unstructured
+	// oldDeadline is the result of findOldDeadline.
+	oldDeadline map[string]any
 }
 
 // decide returns the verdict that the run acts on. age is the time since the write.
 func (j *judge) decide(u *unstructured.Unstructured, age time.Duration) readiness.Verdict {
 	verdict := j.byRules(u)
+	if verdict.State == readiness.Failed && j.oldDeadline != nil {
+		verdict = j.byRules(withoutCondition(u, j.oldDeadline))
+	}
 	if verdict.Source != readiness.FromRule {
 		verdict = j.weighOperator(u, verdict, age)
 	}

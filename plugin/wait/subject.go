@@ -54,10 +54,16 @@ type subject struct {
 
 func newSubject(given Subject, config *Config, known classes, now time.Time) *subject {
 	return &subject{
-		Subject:    given,
-		config:     config,
-		begun:      now,
-		judge:      judge{config: config, planned: given.Planned, isWritten: given.IsWritten, classes: known},
+		Subject: given,
+		config:  config,
+		begun:   now,
+		judge: judge{
+			config:      config,
+			planned:     given.Planned,
+			isWritten:   given.IsWritten,
+			classes:     known,
+			oldDeadline: findOldDeadline(given),
+		},
 		containers: containers{},
 	}
 }
