@@ -59,6 +59,8 @@ type Event struct {
 	Differences *facts.Differences
 	// Ready is set if the run has seen the object ready. An EventUnchanged may also end a wait in vain.
 	Ready bool
+	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
+	IsSuspended bool
 	// Stuck is set if the new Pods of the object keep failing, see wait.StuckPolicy.
 	Stuck bool
 	// IsStall is set for a warning that names the held steps. If the object fails, the error of the run repeats them.

@@ -35,6 +35,7 @@ func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 		Name:      o.Ref.Name,
 	}
 	e.Differences = why.differences
+	e.IsSuspended = t == EventReady && n.isSuspended
 	if t == EventWaiting {
 		e.Inspect = r.inspector(n)
 	}

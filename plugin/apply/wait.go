@@ -161,6 +161,7 @@ func (r *run) endWait(n *node, report wait.Report) {
 		r.failAfterWait(n, report)
 		return
 	case wait.Ready:
+		n.isSuspended = report.IsSuspended
 		r.noteReady(n, report.Reason)
 	case wait.Released:
 		r.recordAwaited(n, false)

@@ -19,13 +19,26 @@ func jobRule(live *unstructured.Unstructured) Verdict {
 	if isComplete(live) {
 		return Verdict{State: Ready}
 	}
-	suspended, _, _ := unstructured.NestedBool(live.Object, "spec", "suspend")
-	if suspended {
+	if IsSuspendedJob(live.Object) {
 		return Verdict{State: Ready, Note: "it is suspended and doesn't run until a user resumes it"}
 	}
 	count := counts(live)
 	return waiting(fmt.Sprintf("not complete: %d active, %d succeeded, %d failed",
 		count("active"), count("succeeded"), count("failed")))
+}
+
+// JobHasRun is a rule for a Job that must run before other work continues. A queue such as Kueue suspends a Job until
+// it has room for it.
+func JobHasRun(live *unstructured.Unstructured) (Verdict, bool) {
+	if !IsSuspendedJob(live.Object) {
+		return Verdict{}, false
+	}
+	return waiting("it is suspended, and waits until a queue or a user resumes it"), true
+}
+
+// IsSuspendedJob reports whether an object is an unfinished Job with spec.suspend. body may be nil.
+func IsSuspendedJob(body map[string]any) bool {
+	return object.Field(body, "spec", "suspend") == true && object.RefOf(body).GroupKind() == kinds.Job && !HasFinished(body)
 }
 
 func isComplete(job *unstructured.Unstructured) bool {

@@ -30,6 +30,10 @@ func (t *step) end(s *subject, r Report) {
 	t.confirmation.shortenPause(t)
 }
 
+func (t *step) endReady(s *subject, live *unstructured.Unstructured, verdict readiness.Verdict) {
+	t.end(s, Report{Type: Ready, Reason: verdict.Note, IsSuspended: readiness.IsSuspendedJob(live.Object)})
+}
+
 // reopen withdraws the success of a subject. The caller fails it, or waits for it.
 func (t *step) reopen(s *subject) {
 	s.state = waiting
@@ -88,7 +92,7 @@ func (t *step) handleMissing(s *subject) {
 	switch {
 	case s.IsDeleted:
 		t.end(s, Report{Type: Deleted})
-	case s.latest != nil && readiness.HasTTL(s.latest.Object):
+	case s.latest != nil && readiness.HasTTL(s.latest.Object) && !readiness.IsSuspendedJob(s.latest.Object):
 		t.endRemovedJob(s)
 	default:
 		t.failUnseen(s, "another user or a controller deleted it while the run waited for it", nil)

@@ -2,6 +2,7 @@ package wait
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +31,33 @@ func TestEarlierFailureOnlyCountsIfItOutlastsAChange(t *testing.T) {
 			before: stalledDeployment(1), answer: stalledDeployment(2), events: []event{{at: 8 * time.Second, live: deployment(2, 1)}}, wanted: "8s ready",
 		},
 		"it persists": {before: stalledDeployment(1), answer: stalledDeployment(2), wanted: fmt.Sprint(staleGrace, " failed")},
+	})
+}
+
+func TestHookWaitsWhileAQueueSuspendsIt(t *testing.T) {
+	withSpec := func(spec string) string { return strings.Replace(job(""), "status:", "spec: {"+spec+"}, status:", 1) }
+	suspended := withSpec("suspend: true")
+	hookWith := func(spec string) func(*Policy, *plan.Object) {
+		return func(_ *Policy, o *plan.Object) {
+			o.Strategy.RunsOnce = true
+			o.Desired.Body = parse(t, withSpec(spec)).Object
+		}
+	}
+	completes := event{at: 2 * time.Minute, live: job(`conditions: [{type: Complete, status: "True"}]`)}
+	checkScenes(t, map[string]scene{
+		"it is admitted": {answer: suspended, change: hookWith(""), events: []event{{at: time.Minute, live: job("active: 1")}, completes}, wanted: "2m0s ready"},
+		"it is preempted": {
+			answer: job("active: 1"), change: hookWith("suspend: false"), events: []event{{at: time.Minute, live: suspended}, completes}, wanted: "2m0s ready",
+		},
+		"it stays suspended": {answer: suspended, change: hookWith(""), wanted: "5m0s failed", reason: "not ready after 5m0s: it is suspended"},
+		"it is deleted before it ran": {
+			answer: withSpec("suspend: true, ttlSecondsAfterFinished: 60"), change: hookWith(""),
+			events: []event{{at: time.Minute, input: Missing{}}}, wanted: "1m0s failed", reason: "deleted it",
+		},
+		"its file suspends it": {answer: suspended, change: hookWith("suspend: true"), wanted: "0s ready"},
+		"an ordinary Job": {
+			answer: suspended, change: func(_ *Policy, o *plan.Object) { o.Desired.Body = parse(t, job("")).Object }, wanted: "0s ready",
+		},
 	})
 }
 

@@ -44,7 +44,7 @@ func (t *step) begin(s *subject) {
 	}
 	switch {
 	case verdict.State == readiness.Ready:
-		t.end(s, Report{Type: Ready, Reason: verdict.Note})
+		t.endReady(s, u, verdict)
 	case !s.mustWait(t.now):
 		t.end(s, Report{Type: Tolerated})
 	default:
@@ -156,7 +156,7 @@ func (t *step) handleVerdict(s *subject, verdict readiness.Verdict) {
 	verdict = s.weighReload(verdict, t.now)
 	switch verdict.State {
 	case readiness.Ready:
-		t.end(s, Report{Type: Ready, Reason: verdict.Note})
+		t.endReady(s, s.latest, verdict)
 	case readiness.Waiting:
 		t.judgeWaiting(s, verdict)
 		if s.Planned.Ref.GroupKind() == kinds.Pod {

@@ -61,6 +61,7 @@ func (j *judge) byRules(u *unstructured.Unstructured) readiness.Verdict {
 		WaitRules: j.config.WaitRules,
 		Binding:   j.classes[readiness.FindDecidingClass(u.Object)],
 		Before:    j.planned.Live,
+		Desired:   j.planned.Desired.Body,
 	}
 	return byRules.Decide(u)
 }

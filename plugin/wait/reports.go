@@ -75,6 +75,8 @@ type Report struct {
 	IsResumable bool
 	// IsProvisional is set for Waiting if only the metadata of the object was read so far.
 	IsProvisional bool
+	// IsSuspended is set for Ready if the subject is a Job that passes although it hasn't finished.
+	IsSuspended bool
 	// HasLog is set for Failed if the container in trouble has a log.
 	HasLog bool
 	// IsOverwritten is set for Failed if another user has overwritten the run's change of the Pod template.

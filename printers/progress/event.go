@@ -56,6 +56,8 @@ type Event struct {
 	Summary []string `json:"-"`
 	// Differences may be set for a failed workload.
 	Differences *facts.Differences `json:"differences,omitempty"`
+	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
+	IsSuspended bool `json:"-"`
 	// Stuck is set if the new Pods of the object keep failing.
 	Stuck bool `json:"stuck,omitempty"`
 	// IsStall is set for a warning that names the held steps. If the object fails, the error of the run repeats them.
@@ -118,17 +120,30 @@ func (e Event) word() string {
 
 // describeType returns the event's type as a word for people.
 func (e Event) describeType() string {
-	if e.Type == EventLeft {
+	switch {
+	case e.Type == EventLeft:
 		return "unfinished"
+	case e.IsSuspended:
+		return "suspended"
+	default:
+		return strings.ToLower(e.Type)
 	}
-	return strings.ToLower(e.Type)
+}
+
+// describeReason returns the reason, unless the word of describeType already gives it.
+func (e Event) describeReason() string {
+	if e.IsSuspended {
+		return ""
+	}
+	return e.Reason
 }
 
 // text returns the text after the object's name.
 func (e Event) text() string {
 	lines := slices.Concat(e.Details, printers.DifferenceLines(e.Differences))
-	if e.Reason != "" {
-		lines = append([]string{e.Reason}, lines...)
+	reason := e.describeReason()
+	if reason != "" {
+		lines = append([]string{reason}, lines...)
 	}
 	if e.Type == EventSaved {
 		lines = append([]string{"record of manifest " + e.Manifest}, lines...)

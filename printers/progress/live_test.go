@@ -71,6 +71,21 @@ func TestOnlyAWaitHasItsDuration(t *testing.T) {
 	assert.Equal(t, []string{"+ A a  created, ready after 2s"}, modelAfter(waitingFor("a", "why"), ready).results())
 }
 
+func TestSuspendedJobIsOnlyReadyInJSON(t *testing.T) {
+	e := waitingFor("a", "it is suspended")
+	e.Type = EventReady
+	e.Op = plan.OpCreate
+	var ready, suspended, line strings.Builder
+	require.NoError(t, NewEventLines(&ready).Print(e))
+
+	e.IsSuspended = true
+	require.NoError(t, NewEventLines(&suspended).Print(e))
+	require.NoError(t, NewProgress(&line, false).Print(e))
+	assert.Equal(t, ready.String(), suspended.String())
+	assert.Equal(t, "00:00:00 suspended A a\n", line.String())
+	assert.Equal(t, []string{"+ A a  created, suspended"}, modelAfter(e).results())
+}
+
 func TestStuckWarningEndsWithTheWait(t *testing.T) {
 	waits, warning := waitingFor("a", "0 of 1"), waitingFor("a", "only waits for the timeout")
 	warning.Type, warning.Stuck = EventWarning, true

@@ -75,6 +75,8 @@ func (m *liveModel) state(r *row) (printers.Mark, string) {
 		return printers.MarkProblem, word
 	case r.isUndone():
 		return printers.MarkPending, word
+	case isWrite && e.IsSuspended:
+		return printers.MarkForOp(e.Op), written + ", " + word
 	case isWrite && e.Type == EventReady && r.hasWaited && elapsed > 0:
 		return printers.MarkForOp(e.Op), fmt.Sprintf("%s, ready after %s", written, elapsed)
 	case isWrite && (e.Type == EventReady || e.Type == EventApplied):
@@ -89,7 +91,7 @@ func (m *liveModel) state(r *row) (printers.Mark, string) {
 func (m *liveModel) describe(r *row) printers.ObjectRow {
 	lines := r.last.Summary
 	if len(lines) == 0 {
-		lines = append(strings.Split(r.last.Reason, "\n"), r.last.Details...)
+		lines = append(strings.Split(r.last.describeReason(), "\n"), r.last.Details...)
 	}
 	lines = slices.Concat(lines, printers.DifferenceLines(r.last.Differences))
 	if r.last.Stuck && r.isBusy() && r.stuckWarning != "" {

@@ -155,6 +155,7 @@ func toProgressEvent(ev apply.Event) progress.Event {
 		Verdict:  string(ev.Verdict),
 	}
 	out.Differences = ev.Differences
+	out.IsSuspended = ev.IsSuspended
 	if ev.Kind != "" {
 		out.Object = eventObject(ev.Ref())
 	}
