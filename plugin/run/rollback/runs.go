@@ -53,7 +53,7 @@ func (x runIndex) add(manifest string, r history.Revision) {
 
 func (x runIndex) findLastSuccess(past *history.History) history.Revision {
 	for _, r := range slices.Backward(past.Revisions) {
-		if !isTakeover(r) && !x.hasRunFailed(r) && past.HasRun(r) {
+		if !r.IsTakeover() && !x.hasRunFailed(r) && past.HasRun(r) {
 			return r
 		}
 	}
@@ -62,7 +62,7 @@ func (x runIndex) findLastSuccess(past *history.History) history.Revision {
 
 // hasRunFailed also asks the other histories, since the revisions of older versions only have their own result.
 func (x runIndex) hasRunFailed(r history.Revision) bool {
-	if r.Number == 0 || isTakeover(r) {
+	if r.Number == 0 || r.IsTakeover() {
 		return false
 	}
 	return r.HasRunFailed() || len(x.runs[r.RunID()].failed) > 0
@@ -119,13 +119,10 @@ func (x runIndex) findLastApply(manifest string) history.Revision {
 func (x runIndex) findLastRun(manifests []string) (manifest string, last history.Revision) {
 	for _, name := range manifests {
 		r := x.findLastApply(name)
-		if r.Number > 0 && !isTakeover(r) && !r.StartTime().Before(last.StartTime()) {
+		if r.Number > 0 && !r.IsTakeover() && !r.StartTime().Before(last.StartTime()) {
 			manifest = name
 			last = r
 		}
 	}
 	return manifest, last
 }
-
-// isTakeover reports whether a revision describes objects of Helm or of another manifest, and no run.
-func isTakeover(r history.Revision) bool { return r.Imported != "" && r.Imported != history.FromRecord }

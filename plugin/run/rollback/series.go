@@ -110,7 +110,7 @@ func (s *Series) FindStart(manifest string) (history.Revision, error) {
 		}
 	}
 	for _, r := range slices.Backward(timeline[:len(timeline)-len(failed)]) {
-		if (past.HasRun(r) || isTakeover(r)) && !timeline.isLeft(r) {
+		if (past.HasRun(r) || r.IsTakeover()) && !timeline.isLeft(r) {
 			return r, nil
 		}
 	}

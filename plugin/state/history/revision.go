@@ -174,6 +174,9 @@ func (r Revision) IsGood() bool { return r.Result == Done || r.Result == Partial
 // HasRunFailed reports whether the run hasn't succeeded, in this manifest or in another one.
 func (r Revision) HasRunFailed() bool { return !r.IsGood() || len(r.Settings.FailedWith) > 0 }
 
+// IsTakeover reports whether the revision describes objects of Helm or of another manifest, and no run.
+func (r Revision) IsTakeover() bool { return r.Imported != "" && r.Imported != FromRecord }
+
 // StartTime returns the most exact time that is known for the run.
 func (r Revision) StartTime() time.Time {
 	if r.Settings.Started.IsZero() {

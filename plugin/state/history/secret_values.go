@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// secretRevisions is the number of good revisions whose secret values are kept.
-const secretRevisions = 2
+// minSecretRevisions is the number of good revisions whose secret values are kept if no run has failed.
+const minSecretRevisions = 2
 
 // ListRestorable returns the selected objects that have hashes in the last good revisions. An object may have
 // several entries.
@@ -41,20 +41,39 @@ func (h *History) ListHashAges() map[string]int {
 	return ages
 }
 
-// listRestorableEnds returns the ends of the last good revisions, the newest first.
+// listRestorableEnds returns the ends of the restorable revisions, in their order.
 func (h *History) listRestorableEnds() (ends []moment) {
-	found := 0
-	for _, r := range slices.Backward(h.Revisions) {
-		if found == secretRevisions || !h.HasRun(r) {
-			continue
-		}
-		found++
+	for _, r := range h.listRestorableRevisions() {
 		ends = append(ends, runEnd(r.Number))
 		if r.RollbackTo > 0 { // it may have kept the current secrets, and so still lack those of its destination
 			ends = append(ends, runEnd(r.RollbackTo))
 		}
 	}
 	return ends
+}
+
+// listRestorableRevisions returns the last good revisions, and goes back at least to the last run that has succeeded in
+// all its manifests. A rollback after failed runs usually returns to that one, so it is first. The rollback returns to a
+// later one if the failing manifest was fixed in between, which only that manifest's history shows.
+func (h *History) listRestorableRevisions() (found []Revision) {
+	isLeft := map[int]bool{}
+	hasStart := false
+	for _, r := range slices.Backward(h.Revisions) {
+		if hasStart && len(found) >= minSecretRevisions {
+			break
+		}
+		hasRun := h.HasRun(r)
+		isStart := r.IsTakeover() || (hasRun && !r.HasRunFailed())
+		switch {
+		case isStart && !hasStart && !isLeft[r.Number]:
+			hasStart = true
+			found = slices.Insert(found, 0, r)
+		case hasRun:
+			found = append(found, r)
+		}
+		isLeft[r.RollbackFrom] = true
+	}
+	return found
 }
 
 // ListCurrentHashes returns the hashes that the selected objects have after the newest revision.

@@ -18,10 +18,11 @@
 //
 // # Invariants
 //
-//   - A value is only stored if one of the last two good revisions has its hash.
+//   - A value is only stored if one of the last good revisions has its hash. These are the last two, and all since
+//     the last run that has succeeded in all its manifests.
 //   - Read hashes each value again, so a changed Secret can't give a rollback other values.
 //   - A Secret of the same name with another type is neither read, written nor deleted.
 //   - The requests are get, patch and delete, which every role for deployers has.
 //   - A run that changes no secret value sends no request, unless the history has an earlier value.
-//   - If one of the last two good revisions is a rollback, the values of its destination count too.
+//   - If one of the last good revisions is a rollback, the values of its destination count too.
 package secrethistory
