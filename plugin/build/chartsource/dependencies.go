@@ -85,10 +85,12 @@ func locateDirectory(d chart.Dependency, parent Source) Source {
 	return Source{Path: path, Within: parent.Within}
 }
 
+func isLockFile(f chart.File) bool { return f.Name == "Chart.lock" || f.Name == "requirements.lock" }
+
 // findLockedVersion returns the version of a dependency in the lock file, or its constraint without one.
 func findLockedVersion(d chart.Dependency, c *chart.Chart) (string, error) {
 	for _, file := range c.Files() {
-		if file.Name != "Chart.lock" && file.Name != "requirements.lock" {
+		if !isLockFile(file) {
 			continue
 		}
 		var lock struct {
