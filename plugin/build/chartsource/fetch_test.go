@@ -206,7 +206,7 @@ func TestRegistryCharts(t *testing.T) {
 	host := strings.TrimPrefix(server.URL, "http://")
 	client, err := registry.New(registry.Options{PlainHTTP: true})
 	require.NoError(t, err)
-	for _, version := range []string{"1.0.0", "1.1.0+build.5", "2.0.0-rc.1"} {
+	for _, version := range []string{"1.0.0", "1.1.0+build.5", "2.0.0-rc.1", "4821937"} {
 		ref, err := registry.ParseReference(host + "/charts/web:" + strings.ReplaceAll(version, "+", "_"))
 		require.NoError(t, err)
 		_, err = client.Push(t.Context(), ref, registry.Image{
@@ -222,6 +222,9 @@ func TestRegistryCharts(t *testing.T) {
 		require.NoError(t, err, wanted)
 		assert.Equal(t, version, c.Metadata().Version, wanted)
 	}
+	latest, err := Fetcher{}.Latest(t.Context(), s)
+	require.NoError(t, err)
+	assert.Equal(t, "1.1.0+build.5", latest)
 	s.Version = "7.0.0"
 	_, err = Fetcher{}.Fetch(t.Context(), s)
 	require.ErrorIs(t, err, registry.ErrNotFound)

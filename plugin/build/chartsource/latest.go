@@ -22,10 +22,12 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	choose := chooseVersion
 	switch {
 	case s.Path != "" || isWebURL(s.Name):
 		return "", nil
 	case IsOCI(s.Name):
+		choose = chooseTag
 		versions, err = f.tags(ctx, s)
 	default:
 		versions, err = f.listIndexVersions(ctx, s)
@@ -33,7 +35,7 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("chart %s: %w", s, err)
 	}
-	latest, err := chooseVersion("", versions)
+	latest, err := choose("", versions)
 	if err != nil {
 		return "", fmt.Errorf("chart %s: %w", s, err)
 	}

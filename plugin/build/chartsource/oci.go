@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/Masterminds/semver/v3"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 )
@@ -68,7 +66,7 @@ func readArtifactChart(ctx context.Context, artifact *registry.Artifact) (*chart
 // findTag returns the tag for a version. It only lists the tags if the version isn't
 // exact.
 func findTag(ctx context.Context, client *registry.Client, ref registry.Reference, wanted string) (string, error) {
-	if _, err := semver.StrictNewVersion(strings.TrimPrefix(wanted, "v")); err == nil {
+	if isCompleteVersion(wanted) {
 		return strings.ReplaceAll(wanted, "+", "_"), nil
 	}
 	tags, err := client.Tags(ctx, ref)
@@ -78,7 +76,7 @@ func findTag(ctx context.Context, client *registry.Client, ref registry.Referenc
 	for i, t := range tags {
 		tags[i] = strings.ReplaceAll(t, "_", "+")
 	}
-	version, err := chooseVersion(wanted, tags)
+	version, err := chooseTag(wanted, tags)
 	return strings.ReplaceAll(version, "+", "_"), err
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // chooseVersion returns the highest version that the constraint allows. An empty constraint
@@ -35,6 +37,27 @@ func chooseVersion(wanted string, versions []string) (string, error) {
 			describe(wanted), describeNewest(versions))}
 	}
 	return found.Original(), nil
+}
+
+// chooseTag is chooseVersion for the tags of a registry. As in Helm, complete versions win, since a tag such as 4821937
+// is usually a commit.
+func chooseTag(wanted string, tags []string) (string, error) {
+	complete := slice.Filter(tags, isCompleteVersion)
+	if len(complete) == 0 || slices.Contains(tags, wanted) {
+		return chooseVersion(wanted, tags)
+	}
+	tag, err := chooseVersion(wanted, complete)
+	if err == nil || wanted == "" {
+		return tag, err
+	}
+	// A tag such as 2.1 may be the only one that the constraint allows.
+	return chooseVersion(wanted, slice.Filter(tags, func(tag string) bool { return strings.Contains(tag, ".") }))
+}
+
+// isCompleteVersion reports whether a text has a major, a minor and a patch version. It may begin with v.
+func isCompleteVersion(text string) bool {
+	_, err := semver.StrictNewVersion(strings.TrimPrefix(text, "v"))
+	return err == nil
 }
 
 func describe(wanted string) string {
