@@ -12,6 +12,7 @@ rules:
 - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [list]}
 - {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [list]}
+- {apiGroups: [resource.k8s.io], resources: [resourceclaims, resourceclaimtemplates], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
 - apiGroups: [autoscaling, autoscaling.k8s.io, keda.sh]
   resources: [horizontalpodautoscalers, verticalpodautoscalers, scaledobjects]

@@ -17,6 +17,9 @@ const (
 	containers = "initContainers|containers|ephemeralContainers"
 )
 
+// ResourceGroup has the kinds with which Pods claim devices.
+const ResourceGroup = "resource.k8s.io"
+
 func inGroup(group string, names ...string) (all []schema.GroupKind) {
 	for _, name := range names {
 		all = append(all, schema.GroupKind{Group: group, Kind: name})
@@ -25,26 +28,28 @@ func inGroup(group string, names ...string) (all []schema.GroupKind) {
 }
 
 var (
-	pod           = inGroup("", "Pod")
-	service       = inGroup("", "Service")
-	secret        = inGroup("", "Secret")
-	configMap     = inGroup("", "ConfigMap")
-	account       = inGroup("", "ServiceAccount")
-	claim         = inGroup("", "PersistentVolumeClaim")
-	statefulSet   = inGroup("apps", "StatefulSet")
-	rollout       = []schema.GroupKind{kinds.Rollout}
-	priorityClass = inGroup("scheduling.k8s.io", "PriorityClass")
-	runtimeClass  = inGroup("node.k8s.io", "RuntimeClass")
-	storageClass  = inGroup("storage.k8s.io", "StorageClass")
-	ingressClass  = inGroup(networking, "IngressClass")
-	gatewayClass  = inGroup(gatewayAPI, "GatewayClass")
-	webhooks      = kinds.ListWebhookConfigurations()
-	apiService    = inGroup("apiregistration.k8s.io", "APIService")
-	definition    = []schema.GroupKind{kinds.CustomResourceDefinition}
+	pod                   = inGroup("", "Pod")
+	service               = inGroup("", "Service")
+	secret                = inGroup("", "Secret")
+	configMap             = inGroup("", "ConfigMap")
+	account               = inGroup("", "ServiceAccount")
+	claim                 = inGroup("", "PersistentVolumeClaim")
+	statefulSet           = inGroup("apps", "StatefulSet")
+	rollout               = []schema.GroupKind{kinds.Rollout}
+	priorityClass         = inGroup("scheduling.k8s.io", "PriorityClass")
+	runtimeClass          = inGroup("node.k8s.io", "RuntimeClass")
+	resourceClaim         = inGroup(ResourceGroup, "ResourceClaim")
+	resourceClaimTemplate = inGroup(ResourceGroup, "ResourceClaimTemplate")
+	storageClass          = inGroup("storage.k8s.io", "StorageClass")
+	ingressClass          = inGroup(networking, "IngressClass")
+	gatewayClass          = inGroup(gatewayAPI, "GatewayClass")
+	webhooks              = kinds.ListWebhookConfigurations()
+	apiService            = inGroup("apiregistration.k8s.io", "APIService")
+	definition            = []schema.GroupKind{kinds.CustomResourceDefinition}
 
 	clusterScoped = slices.Concat(priorityClass, runtimeClass, storageClass, ingressClass, gatewayClass, webhooks, apiService, definition,
 		inGroup(rbac, "ClusterRole", "ClusterRoleBinding"))
-	keptKinds = slices.Concat(configMap, secret, claim, account, priorityClass, runtimeClass)
+	keptKinds = slices.Concat(configMap, secret, claim, account, priorityClass, runtimeClass, resourceClaim, resourceClaimTemplate)
 )
 
 // listPodRows returns the links that Pods need to start.
@@ -87,6 +92,8 @@ func listPodRows() []*Row {
 		{From: pod, Path: "volumes.csi.nodePublishSecretRef", To: secret, NameAt: "name", Purpose: "the login of a volume"},
 		{From: pod, To: priorityClass, NameAt: "priorityClassName", Purpose: "its priority", Use: AsClass, Orders: true},
 		{From: pod, To: runtimeClass, NameAt: "runtimeClassName", Purpose: "its runtime", Use: AsClass},
+		{From: pod, Path: "resourceClaims", To: resourceClaim, NameAt: "resourceClaimName", Purpose: "a device", Orders: true},
+		{From: pod, Path: "resourceClaims", To: resourceClaimTemplate, NameAt: "resourceClaimTemplateName", Purpose: "a device", Orders: true},
 		{
 			From:    pod,
 			Path:    containers + ".livenessProbe|readinessProbe|startupProbe.httpGet|tcpSocket",
@@ -162,7 +169,7 @@ func listTrafficRows() []*Row {
 		{From: ingress, Path: "spec.tls", To: secret, NameAt: "secretName", Purpose: "its certificate", Use: AsCertificate},
 		{From: ingress, Path: "spec", To: ingressClass, NameAt: "ingressClassName", Purpose: "its class"},
 		{
-			From:              gateway,
+			From:              inGroup(gatewayAPI, "Gateway", "ListenerSet"),
 			Path:              "spec.listeners.tls.certificateRefs",
 			To:                secret,
 			NameAt:            "name",

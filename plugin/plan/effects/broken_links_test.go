@@ -42,6 +42,8 @@ func listLinkExamples() []linkExample {
 		{inContainer("env: [{name: A, valueFrom: {secretKeyRef: {name: old, key: k}}}]"), secret},
 		{inPod("priorityClassName: old"), "PriorityClass old"},
 		{inPod("runtimeClassName: old"), "RuntimeClass old"},
+		{inPod("resourceClaims: [{name: gpu, resourceClaimName: old}]"), "ResourceClaim old"},
+		{inPod("resourceClaims: [{name: gpu, resourceClaimTemplateName: old}]"), "ResourceClaimTemplate old"},
 		{"ServiceAccount a imagePullSecrets: [{name: old}]", secret},
 		{"PersistentVolumeClaim c spec: {storageClassName: old}", "StorageClass old"},
 		{"StatefulSet s spec: {volumeClaimTemplates: [{spec: {storageClassName: old}}]}", "StorageClass old"},
@@ -57,6 +59,7 @@ func listLinkExamples() []linkExample {
 		{"Ingress i spec: {tls: [{secretName: old}]}", secret},
 		{"Ingress i spec: {ingressClassName: old}", "IngressClass old"},
 		{"Gateway g spec: {listeners: [{tls: {certificateRefs: [{name: old}]}}]}", secret},
+		{"ListenerSet l meta: {namespace: other}, spec: {listeners: [{tls: {certificateRefs: [{namespace: 'n', name: old}]}}]}", secret},
 		{"Gateway g spec: {gatewayClassName: old}", "GatewayClass old"},
 		{"HTTPRoute r spec: {rules: [{backendRefs: [{name: s, port: 8080}]}]}", "Service s spec: {ports: [{port: 8080}]}"},
 		{"GRPCRoute r meta: {namespace: other}, spec: {parentRefs: [{namespace: 'n', name: g, sectionName: old}]}", "Gateway g spec: {listeners: [{name: old}]}"},
@@ -139,6 +142,31 @@ func TestBrokenLinks(t *testing.T) {
 		"binding is renamed":  {files: user + rights, edits: texts("RoleBinding b", "RoleBinding c")},
 		"rights from others":  {files: user + rights, edits: texts(rights, ""), others: strings.NewReplacer(" r ", " q ", " r}", " q}", " b ", " c ").Replace(rights)},
 	})
+}
+
+func TestCertManagerProvidesTheCertificateOfAListenerSet(t *testing.T) {
+	checkScenarios(t, "broken-link", map[string]scenario{"renamed": {
+		files: "Secret old\nListenerSet l meta: {annotations: {cert-manager.io/issuer: a}}, spec: {listeners: [{tls: {certificateRefs: [{name: old}]}}]}",
+		edits: texts("name: old", "name: next"),
+	}})
+}
+
+func TestFailOnNeedsNoPermissionForDevices(t *testing.T) {
+	files := web("Deployment", "", "resourceClaims: [{name: gpu, resourceClaimTemplateName: old}], runtimeClassName: old")
+	for name, c := range map[string]struct {
+		scenario
+		stops bool
+	}{
+		"denied":                 {scenario{forbidden: "ResourceClaimTemplate"}, false},
+		"failed":                 {scenario{failing: "ResourceClaimTemplate"}, true},
+		"another kind is denied": {scenario{forbidden: "RuntimeClass"}, true},
+	} {
+		c.files = files
+		c.edits = texts("old", "next")
+		found, _ := c.find(t)
+		assert.Equal(t, 1, plan.Findings(found).Count("broken-link"), name)
+		assert.Equal(t, c.stops, plan.CheckFindings(texts("broken-link"), 0, nil, found) != nil, name)
+	}
 }
 
 func TestChangesWaitForARefusedEnd(t *testing.T) {

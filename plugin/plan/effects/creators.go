@@ -153,7 +153,7 @@ func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName boo
 	case "Service":
 		return isSecret && (annotations["service.beta.openshift.io/serving-cert-secret-name"] == wanted.Name ||
 			annotations["service.alpha.openshift.io/serving-cert-secret-name"] == wanted.Name)
-	case "Ingress.networking.k8s.io", "Gateway.gateway.networking.k8s.io":
+	case "Ingress.networking.k8s.io", "Gateway.gateway.networking.k8s.io", "ListenerSet.gateway.networking.k8s.io":
 		hasIssuer := annotations["cert-manager.io/issuer"] != nil ||
 			annotations["cert-manager.io/cluster-issuer"] != nil ||
 			annotations["kubernetes.io/tls-acme"] != nil
