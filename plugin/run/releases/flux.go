@@ -56,12 +56,10 @@ func listFluxOwners(current *plan.Plan, takeovers []Takeover, adopts bool) (owne
 	return owners
 }
 
-// isFluxActive is false for a HelmRelease that is suspended or missing.
+// isFluxActive is false for a HelmRelease that is suspended or missing. A cluster that doesn't serve the kind gives an
+// error, since Flux may deploy from another cluster.
 func (s Set) isFluxActive(ctx context.Context, flux helm.Controller) (bool, error) {
 	mapping, err := s.Client.Mapping(ctx, kinds.HelmRelease, "")
-	if plan.IsUnserved(err) {
-		return false, nil
-	}
 	if err != nil {
 		return false, err
 	}
@@ -69,7 +67,7 @@ func (s Set) isFluxActive(ctx context.Context, flux helm.Controller) (bool, erro
 		return false, fmt.Errorf("the label %s is missing", helm.FluxNamespaceLabel)
 	}
 	live, err := s.Client.Get(ctx, mapping, flux.Namespace, flux.Name)
-	if apierrors.IsNotFound(err) {
+	if apierrors.IsNotFound(err) && !plan.IsUnserved(err) {
 		return false, nil
 	}
 	if err != nil {
@@ -90,6 +88,11 @@ func (o fluxOwner) describe(isActive bool, readErr error) plan.Findings {
 	case isActive && o.isTakenOver:
 		return plan.Findings{plan.Warning(plan.TypeActiveFlux,
 			"manifest %s: %s is active, and will undo the takeover. Before you apply, suspend Flux: %s",
+			o.manifest, o.Controller, suspend).In(o.manifest)}
+	case plan.IsUnserved(readErr):
+		return plan.Findings{plan.Caution(plan.TypeHelmRelease,
+			"manifest %s: %s owns its objects, and would install them again. This cluster has no HelmReleases, "+
+				"so Flux may run in another one. Before you apply, suspend Flux there: %s",
 			o.manifest, o.Controller, suspend).In(o.manifest)}
 	case isActive, readErr != nil:
 		return plan.Findings{plan.Caution(plan.TypeHelmRelease,
