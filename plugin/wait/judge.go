@@ -35,11 +35,16 @@ type judge struct {
 	mustAnswer bool
 	// unanswered is the object after the write, until the operator has answered it.
 	unanswered *unstructured.Unstructured
+	// oldDeadline is the result of findOldDeadline.
+	oldDeadline map[string]any
 }
 
 // decide returns the verdict that the run acts on. age is the time since the write.
 func (j *judge) decide(u *unstructured.Unstructured, age time.Duration) readiness.Verdict {
 	verdict := j.byRules(u)
+	if verdict.State == readiness.Failed && j.oldDeadline != nil {
+		verdict = j.byRules(withoutCondition(u, j.oldDeadline))
+	}
 	if verdict.Source != readiness.FromRule {
 		verdict = j.weighOperator(u, verdict, age)
 	}
@@ -56,6 +61,7 @@ func (j *judge) byRules(u *unstructured.Unstructured) readiness.Verdict {
 		WaitRules: j.config.WaitRules,
 		Binding:   j.classes[readiness.FindDecidingClass(u.Object)],
 		Before:    j.planned.Live,
+		Desired:   j.planned.Desired.Body,
 	}
 	return byRules.Decide(u)
 }
