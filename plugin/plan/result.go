@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // ReadCurrent returns the object as it is before the run, or nil if it doesn't exist. An unchanged object
@@ -38,21 +39,38 @@ func (o *Object) PredictResult() map[string]any {
 	return predictUpdate(o)
 }
 
-// predictUpdate returns the result of an update that had no dry run. A list with a difference
-// becomes the desired list.
+// predictUpdate returns the result of an update that had no dry run. A list without keys becomes the desired list
+// if it has a difference. A list with keys keeps the items of other managers, and gets the new ones at its end.
 func predictUpdate(o *Object) map[string]any {
+	var finder fields.Finder
 	var edits []fields.Edit
+	newItems := map[string][]any{}
+	var grownLists []fieldpath.Path
 	for _, d := range o.Differences {
 		at := d.At
-		i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.FieldName == nil })
+		i := slices.IndexFunc(at, isUnkeyedItem)
 		if i >= 0 {
 			at = at[:i]
 		}
-		if d.Verdict != VerdictRelease {
-			edits = append(edits, fields.Edit{Path: at, To: fields.Lookup(o.Send, at)})
+		desired := finder.Lookup(o.Send, at)
+		switch {
+		case d.Verdict == VerdictRelease:
+		case compare.IsItem(at) && desired.OK && !finder.Lookup(o.Live, at).OK:
+			list := at[:len(at)-1]
+			if newItems[list.String()] == nil {
+				grownLists = append(grownLists, list)
+			}
+			newItems[list.String()] = append(newItems[list.String()], desired.V)
+		default:
+			edits = append(edits, fields.Edit{Path: at, To: desired})
 		}
 	}
-	return fields.Apply(o.Live, edits)
+	result := fields.Apply(o.Live, edits)
+	for _, list := range grownLists {
+		items, _ := fields.Lookup(result, list).V.([]any)
+		result = fields.Set(result, list, slices.Concat(items, newItems[list.String()]))
+	}
+	return result
 }
 
 // ListLostClaims returns the claims that an operation deletes: the object itself, its dependents, and the

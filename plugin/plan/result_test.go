@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -20,4 +21,20 @@ func TestAdoptionOfAScaledStatefulSetLosesNoClaims(t *testing.T) {
 		o := Object{Ref: object.RefOf(live), Op: op, Live: live, Send: fixture.Body(t, head+"}}")}
 		assert.Equal(t, want, o.NameLostClaims(), op)
 	}
+}
+
+func TestAnUpdateWithoutDryRunKeepsTheItemsOfOthers(t *testing.T) {
+	const head = "{apiVersion: v1, kind: Example, metadata: {name: a}, "
+	item := func(name string, rest ...any) fieldpath.Path {
+		return fieldpath.MakePathOrDie(append([]any{"env", fieldpath.KeyByFields("name", name)}, rest...)...)
+	}
+	o := Object{
+		Op:   OpUpdate,
+		Live: fixture.Body(t, head+"args: [a, b], env: [{name: changed, value: a}, {name: removed}, {name: by-hand}]}"),
+		Send: fixture.Body(t, head+"args: [b], env: [{name: changed, value: b}, {name: added}]}"),
+		Differences: []Difference{
+			{At: fieldpath.MakePathOrDie("args", 0)}, {At: item("changed", "value")}, {At: item("added")}, {At: item("removed")},
+		},
+	}
+	assert.Equal(t, fixture.Body(t, head+"args: [b], env: [{name: changed, value: b}, {name: by-hand}, {name: added}]}"), o.PredictResult())
 }

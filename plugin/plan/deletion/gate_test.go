@@ -252,3 +252,32 @@ func TestObjectsOfTheClusterAreNotUntracked(t *testing.T) {
 	assert.Equal(t, []string{"deleting it also deletes at least 1 untracked object"}, o.Findings.Notes().Messages())
 	assert.Len(t, o.Dependents, 1)
 }
+
+func TestAReferenceOutsideTheFilesKeepsItsObject(t *testing.T) {
+	for name, test := range map[string]struct {
+		op            plan.Op
+		keepsMount    bool
+		isStillNeeded bool
+	}{
+		"an update keeps the reference":   {plan.OpUpdate, true, true},
+		"an update removes the reference": {plan.OpUpdate, false, false},
+		"an adoption":                     {plan.OpAdopt, true, true},
+		"a replacement":                   {plan.OpReplace, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &world{t: t}
+			old := w.add("ConfigMap/old", "")
+			web := write(w.add("Deployment/web", `spec: {template: {`+mounts+`}}`), test.op)
+			delete(web.Desired.Body, "spec")
+			delete(web.Send, "spec")
+			web.Differences = []plan.Difference{{}}
+			web.Diff.FullAfter = web.Send
+			if test.keepsMount {
+				web.Diff.FullAfter = web.Live
+			}
+			p := &plan.Plan{Objects: []*plan.Object{web, old}}
+			w.check(Policy{KeepUsed: true}, p, web.Desired)
+			assert.Equal(t, test.isStillNeeded, len(p.Leftover) == 1)
+		})
+	}
+}

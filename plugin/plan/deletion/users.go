@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -64,12 +65,12 @@ func newUserSearch(c *check) *userSearch {
 	s := &userSearch{
 		check:   c,
 		lost:    c.findLosses(),
-		planned: c.findPlannedUsers(),
 		written: sets.New[object.Ref](),
 		outside: map[links.Scope]outsideUsers{},
 	}
+	s.planned = c.findPlannedUsers(s.lost.View)
 	for _, o := range c.plan.Objects {
-		if rollsAllPods(o) {
+		if rollsAllPods(s.lost.FindChange(o.Ref)) {
 			s.lost.roots.ByUID[o.UID] = o
 		}
 		if o.Op.Writes() {
@@ -177,17 +178,24 @@ func (index userIndex) add(user object.Ref, body map[string]any) {
 	}
 }
 
-// findPlannedUsers reads the desired objects, and the live objects that the run doesn't write.
-func (c *check) findPlannedUsers() userIndex {
+// findPlannedUsers reads the objects as they will be after the run. If the run doesn't change an object, its file
+// counts too, since a later run may apply it.
+func (c *check) findPlannedUsers(v *view.View) userIndex {
 	index := userIndex{}
+	for _, change := range v.ListChanges() {
+		index.add(change.Ref, change.After)
+	}
 	for _, o := range c.Desired {
-		index.add(o.Ref(), o.Body)
+		if v.FindChange(o.Ref()) == nil {
+			index.add(o.Ref(), o.Body)
+		}
 	}
 	for _, o := range slices.Concat(c.plan.Omitted, c.leftOver) {
 		index.add(o.Ref, o.Live)
 	}
 	for _, o := range c.plan.Objects {
-		if o.Op == plan.OpSkip || o.Op.IsRefusal() {
+		keepsValues := o.Op.Writes() && !view.IsChange(o)
+		if keepsValues || o.Op == plan.OpSkip || o.Op.IsRefusal() {
 			index.add(o.Ref, o.Live)
 		}
 	}
@@ -215,13 +223,10 @@ func (s *userSearch) listOutside(ctx context.Context, place links.Scope) outside
 	return found
 }
 
-// rollsAllPods reports whether writing a workload replaces all of its Pods.
-func rollsAllPods(o *plan.Object) bool {
-	if kinds.FindWorkload(o.Ref.GroupKind()).IsPromoted {
+// rollsAllPods reports whether writing a workload replaces all of its Pods. c may be nil.
+func rollsAllPods(c *view.Change) bool {
+	if c == nil || kinds.FindWorkload(c.Ref.GroupKind()).IsPromoted {
 		return false
 	}
-	partition := object.Field(o.Desired.Body, "spec", "updateStrategy", "rollingUpdate", "partition")
-	return (o.Op == plan.OpUpdate || o.Op == plan.OpReplace) &&
-		o.RestartsPods() &&
-		(partition == nil || partition == int64(0))
+	return c.IsEdit() && c.RestartsPods() && c.ReadPartition() == 0
 }
