@@ -59,13 +59,14 @@ func (a attempt) deleteObject() attemptReport {
 	}
 }
 
-// mustKeep checks the other records and the users of an object before a permanent deletion. It fills in rep if the attempt is
-// over.
+// mustKeep checks the other records and the users of an object before its deletion. Other records don't prevent a
+// replacement. It fills in rep if the attempt is over.
 func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
-	if a.planned.Op != plan.OpDelete {
-		return false
+	var kept *prune.Kept
+	var err error
+	if a.planned.Op == plan.OpDelete {
+		kept, err = a.keepIfRecordedElsewhere(read)
 	}
-	kept, err := a.keepIfRecordedElsewhere(read)
 	if kept == nil && err == nil && a.exec.FindUsers != nil {
 		kept = a.exec.FindUsers(a.requests, a.planned)
 	}

@@ -88,6 +88,8 @@ type Object struct {
 	Contents Contents
 	// Owned are the objects of guarded kinds, such as Secrets, that go with the object because it owns them.
 	Owned []object.Ref
+	// EarlierStops are the objects whose Pods the run ends before it replaces this PVC.
+	EarlierStops []*Object
 	// Preview is set for a changed Application if its controller was asked. Dependents then has the claims that it loses.
 	Preview struct {
 		IsAnswered bool

@@ -52,6 +52,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	// Complete the policy and the inputs.
 	settings := f.ws.preparePlanner(f.completePolicy(user))
 	settings.HelmHomes = f.helmHomes
+	settings.Stages = orderStages(f.conn.loaded, nil)
 	settings.CheckGeneratedSecrets = charts.CheckGeneratedSecrets
 	settings.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
 		return f.explainUnprunable(ctx, settings.Claims, ref)

@@ -69,7 +69,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/held":      {"plugin/object", "plugin/plan"},
 	"plugin/plan/apierror":  {},
 	"plugin/plan/check":     {"plugin/object/fields"},
-	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
+	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/plan/order", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
 	"plugin/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/view":      {"plugin/cluster", "plugin/object/fields", "plugin/readiness", "plugin/cluster/pods", "plugin/plan", "plugin/plan/prune"},
 	"plugin/plan/effects":   {"plugin/helm", "plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},

@@ -7,6 +7,7 @@
 //	claims.go              claims that go with it need --prune-protected
 //	cascade.go             objects that must stay need --prune-dependents
 //	users.go, pods.go      it stays if others need it, or need an object that goes with it
+//	volumes.go             a PVC or a volume isn't replaced while it is in use
 //	finalizers.go          a CRD whose objects still need their controller
 //	inventories.go         the objects that Flux deletes with a HelmRelease or a Kustomization
 //	advice.go              the command that keeps a refused object
@@ -14,7 +15,7 @@
 //
 // replace.go keeps the claims of a replaced StatefulSet, and applications.go finds the claims that a changed
 // Application loses. [Gate.Check] runs the steps, and [Gate.CheckHook] those for a hook. [Recheck] looks at the Pods
-// again just before a deletion.
+// again just before a deletion, and before a PVC is replaced.
 //
 // # Invariants
 //

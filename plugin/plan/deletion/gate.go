@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
@@ -42,6 +43,10 @@ type Gate struct {
 	Desired []object.Object
 	// Created has the Namespaces that only exist for the other objects of their records.
 	Created []state.CreatedNamespace
+	// Hooks may delete their earlier Pods before a PVC is replaced. So only Recheck counts those Pods.
+	Hooks []object.Ref
+	// Stages has the order of the manifests. It may be empty.
+	Stages []order.Stage
 	// PreviewClaims may be nil. Changed Applications are then not checked.
 	PreviewClaims PreviewClaims
 	// FindHolder returns the manifest outside the run whose record lists an object, or "".
@@ -98,10 +103,11 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			walk,                   // what goes with each object
 			checkCreatedNamespaces, // forgotten or left over: it contains objects of others
 			describeCascades,
-			checkClaims,   // refused: it takes claims along
-			checkCascades, // refused: it takes objects along that must stay
-			keepUsed,      // left over: others still need it. It follows the refusals, since refused users stay
-			markFinalized, // a CRD goes before the controller of its objects
+			checkClaims,          // refused: it takes claims along
+			checkCascades,        // refused: it takes objects along that must stay
+			keepUsed,             // left over: others still need it. It follows the refusals, since refused users stay
+			checkReplacedVolumes, // refused: its deletion would never end
+			markFinalized,        // a CRD goes before the controller of its objects
 			noteInventories,
 		)
 	}

@@ -55,6 +55,9 @@ func Recheck(
 	var lost losses
 	var read time.Time
 	return func(ctx context.Context, o *plan.Object) *prune.Kept {
+		if isReplacedClaim(o) {
+			return recheckClaim(ctx, view.New(pods.NewReader(c), p), o)
+		}
 		needable := listNeedable(o)
 		if len(needable) == 0 || kinds.IsDefinition(o.Ref) { // the Pods of a definition's objects would look like those of others
 			return nil
@@ -73,13 +76,26 @@ func Recheck(
 				return &prune.Kept{Filter: "in-use", Reason: found.describeWithRemedy()}
 			case cluster.IsFailedRead(err): // the plan has reported a missing right
 				read = now() // the other deletions needn't wait for the same failure
-				return &prune.Kept{
-					Filter:  "in-use",
-					Reason:  describeFailure(err) + ". " + plan.HeldAdvice,
-					ReadErr: err,
-				}
+				return keepUnchecked(err)
 			}
 		}
 		return nil
 	}
+}
+
+// recheckClaim also finds the Pods of hooks, and those that have got a node since the plan.
+func recheckClaim(ctx context.Context, v *view.View, claim *plan.Object) *prune.Kept {
+	reason, err := explainMountedClaim(ctx, v, claim, nil)
+	switch {
+	case cluster.IsFailedRead(err): // the plan has reported a missing right
+		return keepUnchecked(err)
+	case reason != "":
+		const hookAdvice = " If a chart's hook starts that Pod, give the hook the delete policy hook-succeeded."
+		return &prune.Kept{Filter: "in-use", Reason: reason + hookAdvice, Refused: true}
+	}
+	return nil
+}
+
+func keepUnchecked(readErr error) *prune.Kept {
+	return &prune.Kept{Filter: "in-use", Reason: describeFailure(readErr) + ". " + plan.HeldAdvice, ReadErr: readErr}
 }

@@ -18,7 +18,8 @@ import (
 //   - CheckNeededSecrets: a rollback would start Pods whose Secret is lost.
 //   - checkAdoption: state adopt would change a value.
 //   - planDeletions: a guard of package prune needs the user's permission.
-//   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
+//   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay. Or
+//     a replaced volume is in use.
 //   - holdBack: a change would break a link, because the other end is refused.
 //   - limitDeletions: there are more deletions than --max-prune allows.
 //   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the

@@ -21,12 +21,14 @@ func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
 		Pods:             live,
 		Policy:           p.Policy.Policy,
 		FieldManager:     p.FieldManager,
+		Stages:           p.Stages,
 		PreviewClaims:    p.PreviewClaims,
 		NewForgetCommand: p.NewForgetCommand,
 		IsByHand:         p.Rules.IsByHand,
 	}
 	for _, in := range inputs {
 		gate.Desired = append(gate.Desired, in.Objects...)
+		gate.Hooks = append(gate.Hooks, in.Hooks...)
 		created := in.ListCreatedNamespaces()
 		if p.isPreviewRecord(in.Record) { // older versions store no mark
 			created = state.MarkPreview(created)

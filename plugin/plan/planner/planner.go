@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
@@ -66,7 +67,8 @@ type Planner struct {
 	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
 	// ExplainUnprunable is that of handover.Planner.
 	ExplainUnprunable func(context.Context, object.Ref) (string, error)
-	// PreviewClaims is that of deletion.Gate.
+	// Stages and PreviewClaims are those of deletion.Gate.
+	Stages        []order.Stage
 	PreviewClaims deletion.PreviewClaims
 	// NewForgetCommand is that of deletion.Gate.
 	NewForgetCommand func(manifest string, ref object.Ref) shell.Command

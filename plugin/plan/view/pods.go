@@ -29,6 +29,9 @@ const (
 	Unfinished
 	// ActiveOrFailed Pods may show trouble. Evicted ones count.
 	ActiveOrFailed
+	// HoldingClaims Pods keep a deleted PVC from going away. They have a node, and may have finished. Terminating ones
+	// only count if they have a finalizer, since the others end by themselves.
+	HoldingClaims
 )
 
 func (c Counted) has(pod map[string]any) bool {
@@ -39,6 +42,9 @@ func (c Counted) has(pod map[string]any) bool {
 		return !kinds.HasFinished(pod)
 	case ActiveOrFailed:
 		return object.Field(pod, "metadata", "deletionTimestamp") == nil && fields.TextAt(pod, "status", "phase") != "Succeeded"
+	case HoldingClaims:
+		isLeaving := object.Field(pod, "metadata", "deletionTimestamp") != nil && object.Field(pod, "metadata", "finalizers") == nil
+		return fields.TextAt(pod, "spec", "nodeName") != "" && !isLeaving
 	default:
 		return !kinds.HasEnded(pod)
 	}
