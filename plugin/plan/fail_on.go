@@ -25,8 +25,12 @@ func (p *Plan) CheckFailOn() error {
 	kept := 0
 	var drifted []object.Ref
 	for _, o := range p.Objects {
-		if OverwritesDrift(o.Op, o.Missing, o.Differences) {
-			drifted = append(drifted, o.Ref)
+		change := DriftCheck{Ref: o.Ref, Op: o.Op, IsMissing: o.Missing, Differences: o.ListAllDifferences()}
+		if o.Predecessor != nil {
+			change.Predecessor = o.Predecessor.Ref.Name
+		}
+		if ref, found := change.FindOverwritten(); found {
+			drifted = append(drifted, ref)
 		}
 		for _, f := range o.Added {
 			if !f.Overwritten && !o.Removes(f) {
@@ -156,7 +160,23 @@ const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
 // FailOnDrift is the value of --fail-on for a change in the cluster that the run would overwrite.
 const FailOnDrift = "drift"
 
-// OverwritesDrift reports whether an operation undoes a change in the cluster, which may be a deletion.
-func OverwritesDrift(op Op, isMissing bool, differences []Difference) bool {
-	return op.Writes() && (isMissing || slices.ContainsFunc(differences, Difference.IsForeign))
+// DriftCheck has the facts about an object that --fail-on drift needs. A plan and its report both have them.
+type DriftCheck struct {
+	Ref       object.Ref
+	Op        Op
+	IsMissing bool
+	// Predecessor is a name, or empty. Differences includes its drift.
+	Predecessor string
+	Differences []Difference
+}
+
+// FindOverwritten returns the object whose change in the cluster the run undoes. That change may be a deletion.
+func (c DriftCheck) FindOverwritten() (ref object.Ref, found bool) {
+	ref = c.Ref
+	hasDrift := slices.ContainsFunc(c.Differences, Difference.IsForeign)
+	if hasDrift && c.Predecessor != "" && (c.Op == OpCreate || c.Op == OpNone) { // the object has no drift of its own
+		ref.Name = c.Predecessor
+		return ref, true
+	}
+	return ref, c.Op.Writes() && (c.IsMissing || hasDrift)
 }

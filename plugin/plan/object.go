@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -72,7 +74,8 @@ type Object struct {
 	Diff                Diff
 	Masking             Masking
 	// Predecessor is the object of another name that had this object's place before, or nil. Its Diff
-	// compares the two. That Diff is empty for a versioned object, whose own Diff does so.
+	// compares the two. That Diff is empty for a versioned object, whose own Diff does so. Its Differences are
+	// the edits by hand that this object lacks.
 	Predecessor *Object
 	// HookEvents are the events at which the object runs as a hook of a chart.
 	HookEvents []string
@@ -199,6 +202,14 @@ func (o *Object) IsFirstCreation() bool { return o.Op == OpCreate && !o.Missing 
 // IsRemovedFromFiles reports whether the object was removed from the files. A filter may still refuse its
 // deletion.
 func (o *Object) IsRemovedFromFiles() bool { return o.Desired.Body == nil }
+
+// ListAllDifferences returns the differences of the object, and the drift of its predecessor.
+func (o *Object) ListAllDifferences() []Difference {
+	if o.Predecessor == nil {
+		return o.Differences
+	}
+	return slices.Concat(o.Differences, o.Predecessor.Differences)
+}
 
 // OverriddenOwners returns the managers that --force-conflicts takes fields from. A manager may
 // appear more than once.

@@ -79,10 +79,17 @@ func (p *printer) predecessor(o report.Object) error {
 		p.heading(printers.HeadingWord(o), o)
 	}
 	rows := printers.NewRows(before.Lines, after.Lines, linediff.Compare(before.Lines, after.Lines), p.Options.Context)
+	var notes []string
+	if o.Op == plan.OpNone { // it has no block of its own that shows the drift of its predecessor
+		notes = annotate(rows, before, after, o.Differences, p.Options)
+	}
 	printers.MarkChanges(rows)
 	p.Note(describePredecessor(o, len(rows) > 0))
 	for _, r := range rows {
 		p.DiffRow(r)
+	}
+	for _, note := range notes {
+		p.Note(note)
 	}
 	return nil
 }

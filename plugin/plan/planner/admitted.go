@@ -33,7 +33,9 @@ func keepAdmitted(ctx context.Context, s *subject) error {
 	if len(edits) == 0 {
 		return nil
 	}
-	c.sendAsNew = s.Send
+	if c.sendAsNew == nil {
+		c.sendAsNew = s.Send
+	}
 	s.edit(edits, edits)
 	s.Patch = nil
 	c.result = nil

@@ -44,7 +44,7 @@ type comparison struct {
 	autoscalerDeparted bool
 	// sendsRepeats is set if the body to send repeats items, which only a patch can write.
 	sendsRepeats bool
-	// sendAsNew is the body for a replacement, if the body to send has values that admission made.
+	// sendAsNew is the body for a replacement, if the body to send has values that admission made or the server derives.
 	sendAsNew map[string]any
 	// byRules has the paths that rebase rules matched, with their rules.
 	byRules rules.Rebased

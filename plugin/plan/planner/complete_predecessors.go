@@ -18,7 +18,7 @@ import (
 )
 
 // pairPredecessors compares each generated ConfigMap and Secret with the one that had its place
-// before. It only adds to what the views show, and changes no operation.
+// before, and finds the drift that is lost with that one. It changes no operation.
 func pairPredecessors(ctx context.Context, d *draft) {
 	var removed []*plan.Object
 	for _, e := range d.removed {
@@ -49,6 +49,7 @@ func pairPredecessors(ctx context.Context, d *draft) {
 				Live:    live.Object,
 				Masking: newMasking(d.planner, entry),
 			}, entry.LastApplied())
+			s.Predecessor.Differences = findLostEdits(s, entry, live.Object)
 		}
 	}
 }

@@ -13,6 +13,9 @@
 //	          operation for the object
 //	adjust    refuse, block, replace or skip it     the list in adjust.go, adjust_*.go
 //
+// headless.go then notes a Service that can't get an address. An object with a new name gets the drift of its
+// predecessor (predecessor_drift.go).
+//
 // A new object is checked against its schema or by the server instead (create.go).
 //
 // An object is planned without a dry run if the run must first write other objects (complete_dry_runs.go), or add
@@ -38,7 +41,7 @@
 //     contradict each other.
 //   - Fields outside the files and the last apply are never compared, shown or changed. The
 //     exceptions are fields that this tool owns, fields that people added,
-//     fields that the dry-run changes, and fields that
-//     make the server refuse the desired values.
+//     fields that the dry-run changes, fields that the server derives from changed ones,
+//     and fields that make the server refuse the desired values.
 //   - Until the next run, the writes of a killed run and its missing objects don't count as drift.
 package planner

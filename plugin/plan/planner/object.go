@@ -96,7 +96,7 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 func planExisting(ctx context.Context, s *subject) error {
 	stages := []step{
 		prepareDesired, findAdded, compareWithLive, planTakeover, checkNoSchemaNeeded, dryRunUpdate, keepAdmitted,
-		findOverwrittenAdded, removeAdded, decideOp, adjustOp, deleteLaterJob,
+		findOverwrittenAdded, removeAdded, decideOp, adjustOp, deleteLaterJob, noteHeadless,
 	}
 	if s.planner.Helm != nil {
 		stages = helmStages()

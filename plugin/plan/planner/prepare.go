@@ -31,6 +31,8 @@ func prepareSteps() []step {
 		keepLiveValues,     // the fields that the steps above left to the cluster keep their values
 		takeTrackingMarks,  // --adopt removes the marks of Flux and Argo CD
 		takeDeployedFields, // --adopt takes the remaining fields of the files from other deployers
+		deriveAccount,      // the server would restore a ServiceAccount from its other name
+		derivePolicyTypes,  // the server would keep the types of a NetworkPolicy
 	}
 }
 

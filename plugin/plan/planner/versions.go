@@ -186,6 +186,7 @@ func diffPreviousVersion(ctx context.Context, s *subject, desired map[string]any
 		last = withName(last, s.Ref.Name)
 	}
 	s.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, s.schema, !kinds.IsBuiltIn(s.Ref.Group), s.planner.Policy.Excluded).Findings)
+	markLostEdits(s.Differences, findLostEdits(s, s.previous.entry, s.previous.live.Object))
 	s.Diff.Before, s.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, s.schema, false)
 	s.Predecessor = &plan.Object{Ref: s.previous.ref}
 }

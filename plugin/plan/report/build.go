@@ -166,8 +166,18 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	out.Differences = maskDifferences(markAdded(o, masker), side{before, out.Before}, side{after, out.After}, masker, o)
 	out.Predecessor = b.predecessor(o)
+	out.Differences = append(out.Differences, maskLostEdits(o, out.Predecessor, masker)...)
 	out.Hidden = maskDifferences(o.Hidden, side{}, side{}, masker, o)
 	return out
+}
+
+// maskLostEdits returns the drift of an object's predecessor. shown is the masked form of that predecessor.
+func maskLostEdits(o *plan.Object, shown *Predecessor, masker mask.Masker) []plan.Difference {
+	old := o.Predecessor
+	if old == nil {
+		return nil
+	}
+	return maskDifferences(old.Differences, side{old.Diff.Before, shown.Before}, side{old.Diff.After, shown.After}, masker, old)
 }
 
 // setLabels copies the labels of the desired object, or else of the live one.

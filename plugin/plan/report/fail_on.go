@@ -12,8 +12,17 @@ func (r *Plan) CheckFailOn() error {
 	kept := len(slice.Filter(r.Added, func(f AddedField) bool { return !f.Removed }))
 	var drifted []object.Ref
 	for _, o := range r.Objects {
-		if plan.OverwritesDrift(o.Op, o.Missing, o.Differences) {
-			drifted = append(drifted, object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name})
+		change := plan.DriftCheck{
+			Ref:         object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name},
+			Op:          o.Op,
+			IsMissing:   o.Missing,
+			Differences: o.Differences,
+		}
+		if o.Predecessor != nil {
+			change.Predecessor = o.Predecessor.Name
+		}
+		if ref, found := change.FindOverwritten(); found {
+			drifted = append(drifted, ref)
 		}
 	}
 	return plan.CheckFindings(r.FailOn, kept, drifted, r.listFindings())

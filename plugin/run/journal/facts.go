@@ -111,7 +111,7 @@ func findOverwritten(p *plan.Plan, o *plan.Object) (drift []history.Drift) {
 			add(f.At, f.Author)
 		}
 	}
-	for _, d := range o.Differences {
+	for _, d := range o.ListAllDifferences() {
 		if d.IsForeign() {
 			add(d.At, d.Authors...)
 		}
