@@ -27,8 +27,9 @@ type Finding struct {
 	custom bool
 	// Order reports that the lists have the same elements in a different order.
 	Order bool
-	// Guessed findings count only if the server's dry-run changes something. There are two cases:
+	// Guessed findings count only if the server's dry-run changes something. There are three cases:
 	//   - The value is {}, "", false or 0. Only some fields of built-in kinds treat it as missing.
+	//   - An empty mapping has left a custom resource. The live one may only have defaults.
 	//   - Only the fields of an adopted manager show that the value was applied. They include defaults.
 	Guessed bool
 	schema  *openapi.Schema
@@ -176,7 +177,8 @@ func (c *comparer) compareRemoved(s scope, a, l fields.Value) {
 	am, aok := a.V.(map[string]any)
 	lm, lok := l.V.(map[string]any)
 	if HoldsNothing(a.V) && !s.excluded {
-		if HoldsNothing(l.V) {
+		mayHoldDefaults := c.custom && lok && !inMetadata(s.path)
+		if HoldsNothing(l.V) || mayHoldDefaults {
 			c.guess(s, fields.Value{}, a, l)
 		}
 		return // nothing was applied below this path

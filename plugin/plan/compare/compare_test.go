@@ -66,6 +66,15 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestARemovedEmptyMappingOfACustomResourceMayHoldDefaults(t *testing.T) {
+	desired := fixture.Thing(t, "spec: {}")
+	applied := fixture.Thing(t, "spec: {tls: {}}")
+	live := fixture.Thing(t, "spec: {tls: {enabled: true}}")
+	got := Bodies(desired, applied, live, nil, true, nil)
+	require.Equal(t, []string{".spec.tls"}, paths(got))
+	require.True(t, got.Findings[0].Guessed)
+}
+
 func TestCompareKeepsEmptyValuesOfCustomResources(t *testing.T) {
 	s := fixture.Schema(t)
 	d, l := fixture.Thing(t, "spec: {ports: []}"), fixture.Thing(t, "spec: {replicas: 1}")
