@@ -23,9 +23,6 @@ func (g *orderedGroups[K, V]) add(key K, value V) {
 	g.groups[i] = append(g.groups[i], value)
 }
 
-// find returns the values of a key that has been added.
-func (g *orderedGroups[K, V]) find(key K) []V { return g.groups[g.index[key]] }
-
 // removeRepeats returns a new list with the first of all equal values.
 func removeRepeats[T comparable](values []T) []T {
 	var out []T

@@ -52,25 +52,37 @@ type entry struct {
 
 // describeObject describes one object, with all its changes.
 func (o layout) describeObject(r report.Object) *entry {
-	changes := r.Changes()
-	e := &entry{object: r, changes: len(changes)}
+	e := &entry{object: r}
 	e.restart = o.restarts[e.ref()]
-	e.items, e.minor = o.describeChanges(r, changes)
-	for _, c := range changes {
-		if c.Difference.Verdict == plan.VerdictDrift {
-			e.drift++
-		}
+	if !r.HasOnlyPredecessorDrift() {
+		o.addChanges(e, r)
+	}
+	if changed, ok := r.SincePredecessor(); ok {
+		o.addChanges(e, changed)
 	}
 	o.head(e)
 	if o.ShowIgnored {
 		o.addIgnored(e)
 	}
 	if e.showsMainFacts() {
-		o.addPermissions(e)
+		o.describeContent(e)
 	}
-	o.addPredecessor(e)
 	e.advise()
 	return e
+}
+
+// addChanges adds the changes of the entry's object, or those since its predecessor.
+func (o layout) addChanges(e *entry, r report.Object) {
+	changes := r.Changes()
+	items, minor := o.describeChanges(r, changes)
+	e.items = append(e.items, items...)
+	e.minor.add(minor)
+	e.changes += len(changes)
+	for _, c := range changes {
+		if c.Difference.Verdict == plan.VerdictDrift {
+			e.drift++
+		}
+	}
 }
 
 func (e *entry) ref() object.Ref {
@@ -134,8 +146,12 @@ func (o layout) addIgnored(e *entry) {
 	}
 }
 
-// addPermissions lists what a new role allows.
-func (o layout) addPermissions(e *entry) {
+// describeContent names the deleted object that a new one equals, or else lists what a new role allows.
+func (o layout) describeContent(e *entry) {
+	if twin := o.twins.Find(e.object); twin != "" {
+		e.addFact("", "same content as "+printers.CleanCell(twin)+", which is deleted")
+		return
+	}
 	all := e.object.ListPermissions()
 	shown := all[:min(len(all), maxNewPermissions)]
 	items, _ := o.describeChanges(e.object, shown)
@@ -154,6 +170,9 @@ func (o layout) head(e *entry) {
 	r := e.object
 	e.title = o.newTitle(printers.MarkForOp(r.Op), r)
 	o.describeOperation(e)
+	if r.Predecessor != nil {
+		e.addFact("", describePredecessor(r))
+	}
 	if e.drift > 0 {
 		e.attention = max(e.attention, attentionDrift)
 		e.addFact(styleDrift, wording.Count(e.drift, "field")+" drifted")

@@ -133,6 +133,7 @@ func (o layout) merge(r repetition, members []*entry) item {
 	places := r.findPlaces()
 	it.label = places.label
 	it.where = o.describePlaces(places, members)
+	it.hasExceptions = len(places.entries) < len(members)
 	isCounted := len(r) > places.count()
 	switch {
 	case it.hunk != nil:
@@ -143,7 +144,7 @@ func (o layout) merge(r repetition, members []*entry) item {
 		it = it.withPosition()
 	}
 	if isCounted && it.isField() {
-		it.addRemark(wording.Count(len(r), "time"))
+		it.addRemark(fmt.Sprintf("the same change in %d places", len(r)))
 	}
 	return it
 }

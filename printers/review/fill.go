@@ -44,11 +44,11 @@ func (s styled) findBreak(text string, from, room, nextRoom int) (end, next int)
 			end = at
 		}
 	}
-	return from + len(strings.TrimSuffix(text[from:end], " ")), end
+	return from + len(strings.TrimRight(text[from:end], " ")), end
 }
 
-// listBlanks returns the blanks up to an offset at which a line may end, the best one first. The new side of a change
-// and the next name of a list start a line, if that leaves the last one half full. A sign never ends a line.
+// listBlanks returns the blanks up to an offset at which a line may end, the best one first. The new side of a change,
+// a remark in brackets and the next name of a list start a line, if that leaves the last one half full. A sign never ends a line.
 func listBlanks(text string, limit int) []int {
 	var out []int
 	line := text[:limit+1]
@@ -57,7 +57,11 @@ func listBlanks(text string, limit int) []int {
 	if beforeArrow < afterComma {
 		beforeArrow = 0
 	}
-	for _, blank := range []int{beforeArrow, afterComma} {
+	beforeBracket := strings.LastIndex(line, " (")
+	if beforeBracket < strings.LastIndex(line, ")") {
+		beforeBracket = 0
+	}
+	for _, blank := range []int{beforeArrow, beforeBracket, afterComma} {
 		if blank > limit/2 {
 			out = append(out, blank)
 		}

@@ -174,8 +174,7 @@ func (e *entry) raiseAttention() {
 	}
 	isRole := e.listObjects()[0].object.IsRole()
 	isMajor := func(it item) bool {
-		path := it.change.Path
-		return len(path) > 0 && (it.restartsPods() || path[len(path)-1].Name == "image" || (isRole && path[0].Name == "rules"))
+		return it.restartsPods() || it.isImage() || (isRole && it.label.String() == "rules")
 	}
 	if e.attention == attentionChange && slices.ContainsFunc(e.items, isMajor) {
 		e.attention = attentionMajor

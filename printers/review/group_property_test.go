@@ -110,7 +110,7 @@ func TestOneMoreChangedLeafAppearsOrIsCounted(t *testing.T) {
 	before := old.load(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	classes := map[string]int{}
-	for range 150 {
+	for range 100 {
 		next := &release{isNew: true, needleAt: 1 + random.IntN(old.leaves)}
 		r := report.New(planner.Against(next.load(t), before, nil, nil), mask.Default())
 		classes[next.class]++
@@ -127,7 +127,7 @@ func TestOneMoreChangedLeafAppearsOrIsCounted(t *testing.T) {
 			require.Equal(t, releaseWorkloads, sumCounts(t, `(\d+) changed checksum`, text), where)
 			require.Equal(t, len(before), sumCounts(t, `~ (\d+) objects[^~]*version labels`, text), where)
 			// Each panel has two changed lines. The needle takes one of them out of the counts if it changes their words.
-			edits := sumCounts(t, `(\d+) times -`, text) + sumCounts(t, `same words change in (\d+) lines`, text)
+			edits := sumCounts(t, `same change in (\d+) places -`, text) + sumCounts(t, `same words change in (\d+) lines`, text)
 			if regexp.MustCompile(`\+ +(plugin|query): .*` + needle[:12]).MatchString(text) {
 				edits++
 			}

@@ -79,8 +79,8 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"order-stays-visible":               {14, []string{"http, order", "initContainers, order", "args, order", "LAST now first", "inserted as item 1"}, nil},
 		"new-workload-keeps-its-image":      {13, []string{"on secrets named feed", "+ 4 ServiceAccounts"}, nil},
 		"one-change-in-many-containers":     {15, []string{"southwest", ":1 → 2", "legacy:3", "in all but export", "container app"}, nil},
-		"variables-show-their-values":       {8, []string{"(Secret app, key host) → shop.example", "env[OLD]  - true", "env[NEW]  + true"}, []string{"{value"}},
-		"one-edit-in-many-lines":            {18, []string{"8.0.0", "60 times", "[1m]", "orders_refunded"}, nil},
+		"variables-show-their-values":       {9, []string{"(Secret app, key host) → shop.example", "env[OLD]  - true", "env[NEW]  + true"}, []string{"{value"}},
+		"one-edit-in-many-lines":            {18, []string{"8.0.0", "in 60 places", "[1m]", "orders_refunded"}, nil},
 		"rare-edit-keeps-its-context":       {24, []string{"search:", "payments:", "reviews:", "audit:"}, nil},
 		"moved-blocks-in-a-text":            {50, []string{"jobs, order", "# often"}, nil},
 		"schema-details-are-counted":        {25, []string{"spec.timer  - field", "spec.door.lock  - field", "120 restated", "1.5.0"}, []string{"atomic"}},
@@ -88,6 +88,7 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"many-versions-take-six-rows":       {8, []string{"more versions", "and 28 more"}, nil},
 		"generated-name-is-one-entry":       {5, []string{"which is deleted", "30s → 10s", "Deployment web, worker"}, nil},
 		"masked-values-stay-apart":          {8, nil, []string{"3 Secrets", "staple"}},
+		"new-name-is-no-new-content":        {10, []string{"same content as old-reader", "+ get on nodes"}, []string{"get on secrets", "same content as old-login"}},
 		"own-names-and-deletions":           {16, []string{ownName, "default → admin", "- 30 ConfigMaps"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

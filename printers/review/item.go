@@ -2,12 +2,10 @@ package review
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -31,16 +29,23 @@ type item struct {
 	isLostField bool
 	// where has rows with the places of a repeated change, if its label and its entry don't name them.
 	where []string
-	// hasHeading is set if the neighbours of the item have the same places.
+	// hasExceptions is set if some objects of its block lack the change.
+	hasExceptions bool
+	// hasHeading is set if the places stand above the item and its neighbours.
 	hasHeading bool
 }
 
 func (it item) isField() bool { return it.label != nil }
 
+func (it item) isImage() bool {
+	path := it.change.Path
+	return len(path) > 0 && path[len(path)-1].Name == "image"
+}
+
 // isText reports whether the item changes lines of a text that exists on both sides.
 func (it item) isText() bool {
-	_, _, hasTexts := it.change.Texts()
-	return hasTexts && it.brief == nil && (isMultiline(it.change.Before) || isMultiline(it.change.After))
+	before, after, hasTexts := it.change.Texts()
+	return hasTexts && before != after && it.brief == nil && (isMultiline(it.change.Before) || isMultiline(it.change.After))
 }
 
 // describeChanges returns the items of an object. It counts the minor changes of a CRD instead.
@@ -106,32 +111,6 @@ func (o layout) describeChange(labels labeler, c report.Change) item {
 
 func (it *item) addRemark(text string) {
 	it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+text, "; "), cmp.Or(it.remark.Style, styleNote)}
-}
-
-// source describes where a variable gets its value.
-type source string
-
-// unwrapVariable returns the value of a variable, or its source. It leaves unusual variables as they are.
-func unwrapVariable(variable fields.Value) fields.Value {
-	body, isMap := variable.V.(map[string]any)
-	switch {
-	case isMap && len(body) == 0:
-		return fields.Some("")
-	case len(body) != 1:
-		return variable
-	case body["value"] != nil:
-		return fields.Some(body["value"])
-	case body["valueFrom"] == nil:
-		return variable
-	}
-	from := fields.MapAt(body, "valueFrom")
-	for field, kind := range map[string]string{"secretKeyRef": "Secret", "configMapKeyRef": "ConfigMap"} {
-		ref := fields.MapAt(from, field)
-		if len(from) == 1 && len(ref) == 2 && ref["name"] != nil && ref["key"] != nil {
-			return fields.Some(source(fmt.Sprintf("(%s %s, key %s)", kind, flow(ref["name"]), flow(ref["key"]))))
-		}
-	}
-	return fields.Some(source("(from " + flow(body["valueFrom"]) + ")"))
 }
 
 // isCiphertext reports whether a change is about the encrypted values of a SealedSecret. Each has hundreds of random characters.

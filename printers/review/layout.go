@@ -29,13 +29,14 @@ type layout struct {
 	// restarts has the effects that the line of their object shows, and effects the others.
 	restarts map[object.Ref]plan.Finding
 	effects  []plan.Finding
+	twins    report.Twins
 	// fullView is the flag or key that shows all that the view only counts.
 	fullView string
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}, fullView: textView}
+	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}, twins: r.Twins(), fullView: textView}
 	hasLine := map[object.Ref]bool{}
 	for _, shown := range r.Objects {
 		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {

@@ -101,6 +101,8 @@ func (p places) describeNames(objects namer) (rows []string, namesAllObjects boo
 
 func (p places) formatRow(objects, names string) string {
 	switch {
+	case names == "" && p.areContainers:
+		return "in the only container of " + objects
 	case names == "":
 		return "in " + objects
 	case p.areContainers:

@@ -9,19 +9,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// addPredecessor adds the changes since the predecessor. A new object then shows only these.
-func (o layout) addPredecessor(e *entry) {
-	r := e.object
-	if r.Predecessor == nil {
-		return
-	}
-	e.addFact("", "replaces "+printers.CleanCell(r.Predecessor.Name))
-	if changed, ok := r.SincePredecessor(); ok {
-		changes := changed.Changes()
-		items, _ := o.describeChanges(changed, changes)
-		e.items = append(e.items, items...)
-		e.changes += len(changes)
-	}
+func describePredecessor(r report.Object) string {
+	return "replaces " + printers.CleanCell(r.Predecessor.Name)
 }
 
 // succession is an object with a new name, and its consequences.
@@ -75,7 +64,7 @@ func takeSuccessions(entries []*entry) []*succession {
 func (r restarts) describeSuccession(s *succession) {
 	e := s.next
 	if s.deleted != nil {
-		at := slices.IndexFunc(e.facts, func(p piece) bool { return p.Text == "replaces "+printers.CleanCell(s.deleted.object.Name) })
+		at := slices.IndexFunc(e.facts, func(p piece) bool { return p.Text == describePredecessor(e.object) })
 		e.facts = slices.Insert(e.facts, at+1, piece{Text: ", "}, piece{"which is deleted", styleOld})
 	}
 	if s.deleted != nil && e.object.Op == plan.OpCreate {

@@ -36,6 +36,10 @@ func TestNewNameIsOneEntryUnlessItsPartsHaveMoreToSay(t *testing.T) {
 	existing.Op = plan.OpNone
 	assert.Contains(t, shownBy(t, Review, 200, existing), "= ConfigMap shop/c-new  used again, replaces c-old\n    timeout  30s → 30ms\n")
 
+	hotfixed := successor
+	hotfixed.Differences = []plan.Difference{{Path: ".timeout", Verdict: plan.VerdictDrift}}
+	assert.Contains(t, shownBy(t, Review, 200, hotfixed, user("web")), "replaces c-old, 1 field drifted\n  * timeout  30s → 30ms  drift: author unknown\n    used by")
+
 	drifted := user("web")
 	drifted.Differences = []plan.Difference{{Path: ".a", Verdict: plan.VerdictDrift}}
 	assert.Regexp(t, `\* a +c-old → c-new +drift`, shownBy(t, Review, 200, successor, drifted))

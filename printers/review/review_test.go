@@ -55,6 +55,8 @@ func TestReviewShowsValues(t *testing.T) {
 		"a removed number":      {"{a: 1, b: 2}", "{a: 1}", "v.b  - 2 (removed)\n"},
 		"an item with a key":    {"[{name: a, x: 1}]", "[{name: a, x: 2}]", "v[a].x  1 → 2"},
 		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
+		"an added certificate":  {"{}", "{ca: " + strings.Repeat("LS0t", 200) + "}", "v.ca  + LS0tLS0tLS0tLS0tLS0tLS0t… (800 characters)\n"},
+		"a template's name":     {"[{metadata: {name: data}}]", "[{apiVersion: v1, metadata: {name: data}}]", "v[data].apiVersion  + v1"},
 		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,6 +64,12 @@ func TestReviewShowsValues(t *testing.T) {
 			assert.Contains(t, regexp.MustCompile(`(\S) {2,}`).ReplaceAllString(got, "$1  "), c.want)
 		})
 	}
+}
+
+func TestDriftOfATextStaysEvenIfItsLinesAreEqual(t *testing.T) {
+	o := updateOf("a", "one\ntwo\n", "one\ntwo\n")
+	o.Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift, Live: o.Before["v"], HasLive: true, Desired: o.After["v"], HasDesired: true}}
+	assert.Contains(t, shownBy(t, Review, 80, o), "author unknown")
 }
 
 func TestSharedChangesNeverHideDrift(t *testing.T) {

@@ -14,7 +14,13 @@ import (
 // minorCounts has the number of changes to CRDs for each report.MinorChange.
 type minorCounts [report.MinorListType + 1]int
 
-func (m minorCounts) describe(fullView string) styled {
+func (m *minorCounts) add(more minorCounts) {
+	for class, n := range more {
+		m[class] += n
+	}
+}
+
+func (m *minorCounts) describe(fullView string) styled {
 	nouns := map[report.MinorChange]string{
 		report.MinorOptionalField: "new optional field",
 		report.MinorDescription:   "changed description",
@@ -46,9 +52,7 @@ func (o layout) takeMinorChanges(entries []*entry) []*entry {
 	}
 	var sum minorCounts
 	for _, e := range members {
-		for class, n := range e.minor {
-			sum[class] += n
-		}
+		sum.add(e.minor)
 	}
 	block := o.newBlock(members)
 	o.addNames(block, false)

@@ -13,33 +13,36 @@ const minContainerItems = 3
 // section identifies the places of an item. It is empty for an item that needs none.
 func (it item) section() string { return strings.Join(it.where, "\n") }
 
-// sortBySection puts lost fields first. Items with the same places come last, so that a heading names these once.
+// sortBySection puts lost fields first, and then images. Items with the same places come last, so that a heading names
+// these once. So does an item that some objects lack.
 func sortBySection(items []item) []item {
 	moveContainersToSections(items)
-	isLost := func(it item) bool { return it.isLostField }
-	rest := slice.Reject(items, isLost)
-	var sections orderedGroups[string, item]
-	for _, it := range rest {
-		sections.add(it.section(), it)
+	sizes := map[string]int{}
+	for _, it := range items {
+		sizes[it.section()]++
 	}
-	var headed []item
-	for i, section := range sections.groups {
-		if sections.keys[i] != "" && len(section) > 1 {
-			headed = append(headed, section...)
+	var lost, plain []item
+	var sections orderedGroups[string, item]
+	for _, it := range slices.Concat(slice.Filter(items, item.isImage), slice.Reject(items, item.isImage)) {
+		isException := it.hasExceptions && len(it.where) == 1 && !it.isImage()
+		switch {
+		case it.isLostField:
+			lost = append(lost, it)
+		case it.where != nil && sizes[it.section()] > 1, isException:
+			it.hasHeading = true
+			sections.add(it.section(), it)
+		default:
+			plain = append(plain, it)
 		}
 	}
-	for i := range headed {
-		headed[i].hasHeading = true
-	}
-	plain := slice.Filter(rest, func(it item) bool { return it.where == nil || len(sections.find(it.section())) == 1 })
-	return slices.Concat(slice.Filter(items, isLost), plain, headed)
+	return slices.Concat(lost, plain, slices.Concat(sections.groups...))
 }
 
 // moveContainersToSections takes a container out of the labels if it has many changes.
 func moveContainersToSections(items []item) {
 	var byContainer orderedGroups[string, *item]
 	for i, it := range items {
-		if it.isField() && it.where == nil && it.label[0].isContainer && it.label[0].name != "" {
+		if it.isField() && !it.isImage() && it.where == nil && it.label[0].isContainer && it.label[0].name != "" {
 			byContainer.add(it.label[0].name, &items[i])
 		}
 	}

@@ -93,8 +93,8 @@ func (o layout) splitTexts(entries []*entry) {
 	for _, e := range entries {
 		var items []item
 		for i, it := range e.items {
-			t, isText := texts[&e.items[i]]
-			if !isText {
+			t := texts[&e.items[i]]
+			if len(t.edits) == 0 {
 				items = append(items, it)
 				continue
 			}

@@ -1,7 +1,9 @@
 package review
 
 import (
+	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,9 +33,8 @@ const (
 var token = regexp.MustCompile(`(?s)[\pL\pN_.+-]{1,64}|.`)
 
 var (
-	// number matches a value that looks negative after "- ".
-	number     = regexp.MustCompile(`^-?\d+(\.\d+)?[A-Za-z%]{0,2}$`)
-	tagPattern = regexp.MustCompile(`^[\w.+@…-]{1,160}$`)
+	base64Pattern = regexp.MustCompile(`^[A-Za-z0-9+/]+=*$`)
+	tagPattern    = regexp.MustCompile(`^[\w.+@…-]{1,160}$`)
 )
 
 // flow returns a value on one line, like YAML's flow style.
@@ -139,6 +140,9 @@ func formatInline(c report.Change, columns int) styled {
 		return nil
 	case !c.Before.OK:
 		return formatOneSide(piece{"+ ", styleNew}, after, c.After, columns)
+	case !c.After.OK && !strings.Contains(before, " ") && c.Difference.Verdict != plan.VerdictRelease:
+		// A single word could look negative, or like a flag.
+		return append(formatOneSide(piece{"- ", styleOld}, before, c.Before, math.MaxInt), piece{" (removed)", styleNote})
 	case !c.After.OK:
 		return formatOneSide(piece{"- ", styleOld}, before, c.Before, columns)
 	case before == hiddenValue && after == hiddenValue:
@@ -179,19 +183,14 @@ func pickFitting(columns int, forms ...styled) styled {
 // formatOneSide shows an added or a removed value. It returns nil for a large mapping or list.
 func formatOneSide(sign piece, text string, value fields.Value, columns int) styled {
 	out := as(sign.Style, sign.Text+limitLength(text))
-	if number.MatchString(text) && sign.Style == styleOld {
-		out = append(out, piece{" (removed)", styleNote})
+	if len(text) > longestChange && base64Pattern.MatchString(text) {
+		out = as(sign.Style, fmt.Sprintf("%s%s… (%d characters)", sign.Text, text[:wordContext], len(text)))
 	}
 	switch value.V.(type) {
 	case map[string]any, []any:
 		return pickFitting(columns, out)
 	}
 	return out
-}
-
-func isSource(s fields.Value) bool {
-	_, ok := s.V.(source)
-	return ok
 }
 
 // describeMoves names the items that have moved in a long list, and their new neighbours.

@@ -108,6 +108,9 @@ func rankTitleKeys(list []any) map[string]int {
 
 // findTitle returns the value that names an item best, or "".
 func findTitle(item map[string]any, ranks map[string]int) string {
+	if name := fields.TextAt(item, "metadata", "name"); namePattern.MatchString(name) {
+		return name
+	}
 	title := ""
 	best := 0
 	for _, key := range fields.SortedKeys(item) {

@@ -45,8 +45,16 @@ func (o Object) SincePredecessor() (changed Object, ok bool) {
 	}
 	o.Before = o.Predecessor.Before
 	o.After = o.Predecessor.After
-	o.Differences = nil
+	if !o.HasOnlyPredecessorDrift() {
+		o.Differences = nil
+	}
 	return o, true
+}
+
+// HasOnlyPredecessorDrift reports whether the differences are edits of the predecessor that the object lacks.
+// A new or an unchanged object has none of its own.
+func (o Object) HasOnlyPredecessorDrift() bool {
+	return o.Predecessor != nil && o.Predecessor.Before != nil && (o.Op == plan.OpCreate || o.Op == plan.OpNone)
 }
 
 // Successors has the objects of a report that have a predecessor, by the predecessor.
