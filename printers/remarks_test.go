@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 )
 
 func TestRemarksAreGroupedAndPrintedOnce(t *testing.T) {
@@ -21,7 +22,7 @@ func TestRemarksAreGroupedAndPrintedOnce(t *testing.T) {
 		"Warning: values are missing",
 		"note: an image is missing (accepted)",
 		"note: each of Namespace a, Namespace b, Namespace c and 2 more is kept (--explain lists them)",
-	}, RemarkLines(remarks.Accept([]string{"-dropped-override"}), false))
+	}, RemarkLines(remarks.Accept(failon.Except(plan.TypeDroppedOverride)), false))
 	assert.Len(t, RemarkLines(remarks, true), 7)
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
@@ -48,7 +49,7 @@ func newCompleter(env *cli.Env) completer {
 	for flag, words := range map[string][]cobra.Completion{
 		"color":            {"auto", "always", "never"},
 		"profile":          cli.ProfileKinds,
-		options.FailOnFlag: options.FailOnWords(),
+		options.FailOnFlag: failon.ListWords(),
 		"dry-run":          {"none", "client", "server"},
 		"from":             {"kapp", "helm", "applyset", "kubectl"},
 		"only":             {"create", "update", "adopt", "replace", "delete", "refuse", "blocked", "error"},

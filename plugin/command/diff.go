@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -156,7 +155,6 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 
 // Validate checks that the flags fit together.
 func (o *diffOptions) Validate() error {
-	namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != options.FailOnNone })
 	switch {
 	case o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "":
 		return fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
@@ -164,7 +162,7 @@ func (o *diffOptions) Validate() error {
 		return errors.New("--reuse-values needs --from helm: records store no values, so repeat --values and --set")
 	case o.save != "" && (!o.selection.Empty() || o.against.IsSet()):
 		return errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
-	case o.against.IsSet() && (o.plan.RemoveAdded != nil || namesFindings):
+	case o.against.IsSet() && (o.plan.RemoveAdded != nil || !o.plan.FailOn.IsOff()):
 		return errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + options.AgainstFlags)
 	case o.against.IsSet() && o.source.UsesDeployedImages():
 		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + options.AgainstFlags)

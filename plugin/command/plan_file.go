@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -73,7 +72,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		if f == nil || !flags.IsSaved(f) {
 			return nil, fmt.Errorf("%s: flag %s isn't allowed in a saved plan", path, name)
 		}
-		if isReplaced(name, given) {
+		if isReplaced(f, given) {
 			continue
 		}
 		if slices.ContainsFunc(value, mask.IsMaskedURL) {
@@ -103,12 +102,12 @@ func checkAgainstPlan(f *pflag.Flag, value []string, stored map[string][]string)
 	return nil
 }
 
-// isReplaced reports whether the command line replaces a flag of a saved plan. A --fail-on that only accepts
-// warnings adds to the saved values.
-func isReplaced(name string, given map[string][]string) bool {
-	values, isGiven := given[name]
-	if isGiven && name == options.FailOnFlag {
-		return !input.IsOnlyAccepting(strings.Split(values[0], ","))
+// isReplaced reports whether the command line replaces a flag of a saved plan. A --fail-on that only has
+// exceptions adds to the saved values.
+func isReplaced(f *pflag.Flag, given map[string][]string) bool {
+	_, isGiven := given[f.Name]
+	if failOn, isFailOn := f.Value.(options.FailOnValue); isFailOn {
+		return !failOn.List.HasOnlyExceptions()
 	}
 	return isGiven
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -16,7 +17,7 @@ import (
 type planView struct {
 	env    *cli.Env
 	diff   diffOptions
-	failOn []string
+	failOn failon.List
 }
 
 // AddFlags adds the view flags of diff.

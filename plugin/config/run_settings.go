@@ -1,26 +1,21 @@
 package config
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
-
-// FailOnValues returns the values of --fail-on and spec.failOn.
-func FailOnValues() []string {
-	return []string{
-		"added", "drift", "warning", "data", "endpoints", "missing-reference", "pods-refused",
-		"broken-link", "host", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "new-object", "stale-config", "restart",
-		"undone-rollback", "dropped-override", "helm-values", "install-hook", "lost-object",
-		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
-		"helm-failure", "-helm-failure",
-		"older-commit", "-older-commit",
-		"hidden-tag", "-hidden-tag",
-		"active-flux", "-active-flux",
-	}
-}
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+)
 
 func (d *document) failOn(n *yamlio.Node, at string) {
-	var values []string
-	d.List(n, at, func(v *yamlio.Node, at string) { values = append(values, d.Word(v, at, FailOnValues()...)) })
+	var list failon.List
+	allowed := failon.ListFileWords()
+	d.List(n, at, func(v *yamlio.Node, at string) {
+		word, err := failon.Parse(d.Word(v, at, allowed...), allowed)
+		if err == nil { // Word has reported the mistake, with its line
+			list = append(list, word...)
+		}
+	})
 	if d.isRootSetting(n, at) {
-		d.loader.file.Tazuna.Spec.FailOn = values
+		d.loader.file.Tazuna.Spec.FailOn = list
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -60,7 +61,7 @@ type Spec struct {
 	// RemoveAdded and FailOn are the defaults of --remove-added and --fail-on. The values in an
 	// included file are ignored.
 	RemoveAdded bool
-	FailOn      []string
+	FailOn      failon.List
 	// SecretHistory is the default of --secret-history, or nil.
 	SecretHistory *bool
 	// KeepImages is the default of --keep-images.

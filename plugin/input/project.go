@@ -3,10 +3,9 @@ package input
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -48,15 +47,7 @@ func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 	return nil
 }
 
-// FailOn returns the values of --fail-on. The flag replaces those of the tazuna.yaml, unless it only accepts warnings.
-func (l *Loaded) FailOn(flag []string) []string {
-	if !IsOnlyAccepting(flag) {
-		return flag
-	}
-	return slices.Concat(l.File.Tazuna.Spec.FailOn, flag)
-}
-
-// IsOnlyAccepting reports whether the values of --fail-on name no finding to stop on.
-func IsOnlyAccepting(failOn []string) bool {
-	return !slices.ContainsFunc(failOn, func(value string) bool { return !strings.HasPrefix(value, plan.AcceptPrefix) })
+// FailOn returns the values of --fail-on. The flag replaces those of the tazuna.yaml, unless it only has exceptions.
+func (l *Loaded) FailOn(flag failon.List) failon.List {
+	return flag.WithDefault(l.File.Tazuna.Spec.FailOn)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -234,7 +235,7 @@ func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 }
 
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
-func (r *Set) FailOn(flag []string) []string { return r.Loaded.FailOn(flag) }
+func (r *Set) FailOn(flag failon.List) failon.List { return r.Loaded.FailOn(flag) }
 
 // LoadOrphans prepares the Set for the records of manifests that were removed from the file. It returns
 // Records, followed by those records.

@@ -7,139 +7,103 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// The values of --fail-on besides the types of effects.
-const (
-	FailOnAdded   = "added"
-	FailOnWarning = "warning"
-)
+// AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
+const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
 
-// maxNamedFindings limits the objects in an error of --fail-on.
+// maxNamedFindings limits the findings of one type in an error of --fail-on.
 const maxNamedFindings = 3
 
-// CheckFailOn returns an error if the plan has a finding of a type in FailOn.
-func (p *Plan) CheckFailOn() error {
-	kept := 0
-	var drifted []object.Ref
-	for _, o := range p.Objects {
-		if OverwritesDrift(o.Op, o.Missing, o.Differences) {
-			drifted = append(drifted, o.Ref)
-		}
-		for _, f := range o.Added {
-			if !f.Overwritten && !o.Removes(f) {
-				kept++
-			}
-		}
-	}
-	return CheckFindings(p.FailOn, kept, drifted, p.Findings)
-}
-
 // CheckFindings returns an error for the findings that failOn names. added is the number of fields
-// that were added by hand and stay. The error quotes no values.
-func CheckFindings(failOn []string, added int, drifted []object.Ref, findings Findings) error {
-	findings = findings.Accept(failOn)
-	var all []error
-	if added > 0 && slices.Contains(failOn, FailOnAdded) {
-		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it",
-			wording.Count(added, "field")))
-	}
-	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
-		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on %s",
-			wording.List(drifted, maxNamedFindings), formatWithoutDrift(failOn)))
-	}
-	i := slices.IndexFunc(findings, func(f Finding) bool { return f.HasFailed && f.isRefusedBy(failOn) })
-	if i >= 0 {
-		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again",
-			strings.Join(failOn, ","), findings[i].Type))
-	}
-	all = append(all, checkEffects(failOn, findings.Effects()), checkRemarks(failOn, findings.Remarks()))
-	return errors.Join(all...)
-}
+// that were added by hand and stay. The error quotes the messages of the findings, so the caller must mask them first.
+func CheckFindings(failOn failon.List, added int, drifted []object.Ref, findings Findings) error {
+	refused := slice.Filter(findings.Accept(failOn), func(f Finding) bool { return f.isRefusedBy(failOn) })
+	hasFailed := func(f Finding) bool { return f.HasFailed }
+	found := slice.Reject(refused, hasFailed)
 
-// formatWithoutDrift returns the value of --fail-on that allows drift and keeps the other checks.
-func formatWithoutDrift(failOn []string) string {
-	others := slice.Reject(failOn, func(value string) bool { return value == FailOnDrift })
-	isCheck := func(value string) bool { return !strings.HasPrefix(value, AcceptPrefix) }
-	if !slices.ContainsFunc(others, isCheck) { // exceptions alone would keep spec.failOn
-		return "none"
+	var r refusal
+	r.addFindings(slices.Concat(found.Effects(), found.Remarks()))
+	if len(drifted) > 0 && failOn.IsEnforced(failon.Drift) {
+		r.add(failon.Drift, "the plan overwrites changes made in the cluster to %s (drift): to keep them, copy them into the files",
+			wording.List(drifted, maxNamedFindings))
 	}
-	return strings.Join(others, ",")
-}
-
-func checkEffects(failOn []string, effects Findings) error {
-	var found, accepting []string
-	seen := map[string]bool{}
-	for _, e := range effects {
-		name := fmt.Sprintf("%s (%s)", e.Object, e.Type)
-		if e.Severity == SeverityNotChecked {
-			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
-		}
-		if e.isRefusedBy(failOn) && !e.HasFailed && !seen[name] {
-			found = append(found, name)
-			accepting = append(accepting, AcceptPrefix+e.Type)
-			seen[name] = true
-		}
+	if added > 0 && failOn.IsEnforced(failon.Added) {
+		r.add(failon.Added, "the cluster keeps %s added by hand (added): copy each one into the files, or remove it",
+			wording.Count(added, "field"))
 	}
-	if len(found) == 0 {
+	lines := r.listLines()
+	if i := slices.IndexFunc(refused, hasFailed); i >= 0 {
+		lines = append(lines, refused[i].Message,
+			fmt.Sprintf("--fail-on needs the check %s, which a failed request prevented: run the command again", refused[i].Type))
+	}
+	if len(lines) == 0 {
 		return nil
 	}
-	slices.Sort(accepting)
-	return fmt.Errorf("--fail-on %s refuses the effects on %s: change the files, or accept an effect with the annotation %s: TYPE. "+
-		"For this run alone, add --fail-on=%s",
-		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation, strings.Join(slices.Compact(accepting), ","))
+	return errors.New(strings.Join(lines, "\n"))
 }
 
-func checkRemarks(failOn []string, remarks Findings) error {
-	var found, accepting []string
-	for _, f := range remarks {
-		if !f.isRefusedBy(failOn) || f.HasFailed {
+// refusal collects the reasons of --fail-on.
+type refusal struct {
+	reasons []string
+	// checks has the value of --fail-on for the reasons, each once.
+	checks []string
+}
+
+func (r *refusal) add(check, format string, args ...any) {
+	r.reasons = append(r.reasons, fmt.Sprintf(format, args...))
+	if !slices.Contains(r.checks, check) {
+		r.checks = append(r.checks, check)
+	}
+}
+
+// addFindings quotes findings of every type, since the advice accepts all these types. The warnings of a type come first.
+func (r *refusal) addFindings(findings Findings) {
+	isWarning := func(f Finding) bool { return f.Severity == SeverityWarning }
+	findings = slices.Concat(slice.Filter(findings, isWarning), slice.Reject(findings, isWarning))
+	for _, first := range findings {
+		check := first.FailOnValue()
+		if slices.Contains(r.checks, check) {
 			continue
 		}
-		found = append(found, fmt.Sprintf("%s (%s)", f.nameSubject(), f.FailOnValue()))
-		if !slices.Contains(accepting, AcceptPrefix+f.FailOnValue()) {
-			accepting = append(accepting, AcceptPrefix+f.FailOnValue())
+		ofType := slice.Filter(findings, func(f Finding) bool { return f.FailOnValue() == check })
+		for _, message := range wording.Shorten(ofType.Messages(), maxNamedFindings) {
+			r.add(check, "%s (%s)", message, check)
 		}
 	}
-	if len(found) == 0 {
-		return nil
-	}
-	return fmt.Errorf("--fail-on %s refuses the plan for %s: if you intend the change, add --fail-on=%s",
-		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), strings.Join(accepting, ","))
 }
 
-// nameSubject names what a remark is about. A prediction of Helm has no manifest.
-func (f Finding) nameSubject() string {
-	switch {
-	case f.Manifest != "":
-		return "manifest " + f.Manifest
-	case f.Object.Name != "":
-		return f.Object.String()
+// listLines returns the reasons and the advice, or nil without a reason.
+func (r *refusal) listLines() []string {
+	if len(r.reasons) == 0 {
+		return nil
 	}
-	return "the release"
+	advice := "--fail-on refuses this. If you intend it, add --fail-on=" + failon.Except(r.checks...).String() + " for this run"
+	if len(slice.Reject(r.checks, failon.CanAccept)) > 0 {
+		advice = "--fail-on warning refuses this, and has no exception for it"
+	}
+	return append(slices.Clip(r.reasons), advice)
 }
 
 // isRefusedBy reports whether --fail-on names a finding. A failed check may hide a warning.
-func (f Finding) isRefusedBy(failOn []string) bool {
+func (f Finding) isRefusedBy(failOn failon.List) bool {
 	if f.Accepted || f.IsOptional {
 		return false
 	}
 	mayWarn := f.Severity == SeverityWarning ||
 		(f.HasFailed && f.Type != StaleConfigEffect && f.Type != NewObjectEffect)
-	return slices.Contains(failOn, f.FailOnValue()) || (mayWarn && slices.Contains(failOn, FailOnWarning))
+	return failOn.Has(f.FailOnValue()) || (mayWarn && failOn.Has(failon.Warning))
 }
-
-// AcceptPrefix begins a value of --fail-on that accepts the findings of one type.
-const AcceptPrefix = "-"
 
 // Accept returns the findings with the exceptions of --fail-on applied. An accepted remark is no warning any more, and
 // becomes a caution. An effect keeps its severity.
-func (list Findings) Accept(failOn []string) Findings {
+func (list Findings) Accept(failOn failon.List) Findings {
 	out := slices.Clone(list)
 	for i, f := range out {
-		if !slices.Contains(failOn, AcceptPrefix+f.FailOnValue()) {
+		if !failOn.HasException(f.FailOnValue()) {
 			continue
 		}
 		out[i].Accepted = true
@@ -149,12 +113,6 @@ func (list Findings) Accept(failOn []string) Findings {
 	}
 	return out
 }
-
-// AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
-const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
-
-// FailOnDrift is the value of --fail-on for a change in the cluster that the run would overwrite.
-const FailOnDrift = "drift"
 
 // OverwritesDrift reports whether an operation undoes a change in the cluster, which may be a deletion.
 func OverwritesDrift(op Op, isMissing bool, differences []Difference) bool {

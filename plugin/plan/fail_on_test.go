@@ -8,45 +8,84 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 )
 
-func TestAdviceForDriftKeepsTheOtherChecks(t *testing.T) {
+func parseFailOn(t *testing.T, text string) failon.List {
+	t.Helper()
+	list, err := failon.Parse(text, failon.ListWords())
+	require.NoError(t, err)
+	return list
+}
+
+func newEffect(effectType string, severity Severity, message string) Finding {
+	return Finding{Type: effectType, Severity: severity, Message: message, IsEffect: true}
+}
+
+func TestEachExceptionKeepsTheOtherChecks(t *testing.T) {
 	drifted := []object.Ref{{Kind: "ConfigMap", Name: "settings"}}
-	for failOn, want := range map[string]string{
-		"drift":                          "none",
-		"drift,-undone-rollback":         "none",
-		"data,drift,added":               "data,added",
-		"drift,warning,-undone-rollback": "warning,-undone-rollback",
+	findings := Findings{Caution(TypeOlderCommit, "old"), newEffect("data", SeverityWarning, "lost")}
+	for flag, want := range map[string]string{
+		"-restart":                          "-data,-older-commit,-drift,-added",
+		"-drift":                            "-data,-older-commit,-added",
+		"-added":                            "-data,-older-commit,-drift",
+		"-data,-older-commit,-added":        "-drift",
+		"-data,-older-commit,-drift":        "-added",
+		"-data,-older-commit,-drift,-added": "",
 	} {
-		err := CheckFindings(strings.Split(failOn, ","), 0, drifted, nil)
-		require.Error(t, err, failOn)
-		_, advice, _ := strings.Cut(err.Error(), "use --fail-on ")
-		assert.Equal(t, want, advice, failOn)
+		failOn := parseFailOn(t, flag).WithDefault(parseFailOn(t, "warning,drift,added,older-commit"))
+		err := CheckFindings(failOn, 1, drifted, findings)
+		if want == "" {
+			assert.NoError(t, err)
+			continue
+		}
+		assert.ErrorContains(t, err, "add --fail-on="+want+" ", flag)
 	}
 }
 
-func TestAdviceForARemarkOnlyAddsItsException(t *testing.T) {
-	remarks := Findings{{Type: "older-commit", Severity: SeverityCaution, Manifest: "web"}}
-	failOn := []string{FailOnWarning, FailOnDrift, "older-commit"}
+func TestRefusalBeginsWithTheWarningAndQuotesEveryType(t *testing.T) {
+	findings := Findings{Warning(TypeDroppedOverride, "manifest web: drops --set tag")}
+	for _, name := range strings.Fields("a b c d") {
+		findings.Add(newEffect(RestartEffect, SeverityInfo, "Deployment "+name+" restarts"))
+	}
+	findings.Add(newEffect(RestartEffect, SeverityWarning, "Deployment e stops"))
 
-	err := CheckFindings(failOn, 0, nil, remarks)
-	require.Error(t, err)
-	_, advice, _ := strings.Cut(err.Error(), "add --fail-on=")
-	assert.Equal(t, "-older-commit", advice)
-	assert.NoError(t, CheckFindings(append(failOn, advice), 0, nil, remarks))
+	err := CheckFindings(parseFailOn(t, "warning,restart"), 0, nil, findings)
+
+	assert.EqualError(t, err, `Deployment e stops (restart)
+Deployment a restarts (restart)
+Deployment b restarts (restart)
+and 2 more (restart)
+manifest web: drops --set tag (dropped-override)
+--fail-on refuses this. If you intend it, add --fail-on=-restart,-dropped-override for this run`)
+}
+
+func TestRefusalAdvisesNoUselessException(t *testing.T) {
+	failed := newEffect("data", SeverityNotChecked, "PVC a is not checked")
+	failed.HasFailed = true
+	for _, f := range []Finding{failed, Warning(TypeDeletion, "PVC a stays")} {
+		err := CheckFindings(parseFailOn(t, "warning"), 0, nil, Findings{f})
+		require.Error(t, err)
+		assert.True(t, strings.HasPrefix(err.Error(), f.Message), err)
+		assert.NotContains(t, err.Error(), "--fail-on=")
+	}
 }
 
 func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
-	data := Finding{Type: "data", Severity: SeverityWarning, IsEffect: true}
-	restart := Finding{Type: RestartEffect, Severity: SeverityWarning, IsEffect: true}
-	failOn := []string{FailOnWarning, "-data"}
+	data := newEffect("data", SeverityWarning, "lost")
+	restart := newEffect(RestartEffect, SeverityWarning, "stops")
 
-	accepted := Findings{data, restart}.Accept(failOn)
+	accepted := Findings{data, restart}.Accept(parseFailOn(t, "warning,-data"))
+
 	assert.True(t, accepted[0].Accepted)
 	assert.Equal(t, SeverityWarning, accepted[0].Severity)
 	assert.Equal(t, SeverityInfo, accepted[0].Weight())
 	assert.Equal(t, restart, accepted[1])
+}
 
-	require.NoError(t, CheckFindings(failOn, 0, nil, Findings{data}))
-	assert.ErrorContains(t, CheckFindings(failOn, 0, nil, Findings{data, restart}), "add --fail-on=-restart")
+func TestFailOnKnowsTheTypesOfRemarks(t *testing.T) {
+	assert.ElementsMatch(t, failon.ListNames(failon.ClassWarning, failon.ClassNote), []string{
+		TypeActiveFlux, TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure,
+		TypeOlderCommit, failon.HiddenTag,
+	})
 }

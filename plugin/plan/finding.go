@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -81,7 +82,7 @@ func (o EffectObject) String() string {
 	return object.Ref(o).Brief()
 }
 
-// Warning returns a remark with SeverityWarning. In a plan, its type must be one of ListWarningTypes.
+// Warning returns a remark with SeverityWarning. In a plan, its type needs a row in package failon.
 func Warning(findingType, format string, args ...any) Finding {
 	return Finding{Type: findingType, Severity: SeverityWarning, Message: fmt.Sprintf(format, args...)}
 }
@@ -215,7 +216,7 @@ func (list Findings) Count(findingType string) int {
 
 // HasHiddenTag reports whether the run ignores a changed image of the files.
 func (list Findings) HasHiddenTag() bool {
-	return slices.ContainsFunc(list, func(f Finding) bool { return f.FailOnName == FailOnHiddenTag })
+	return slices.ContainsFunc(list, func(f Finding) bool { return f.FailOnName == failon.HiddenTag })
 }
 
 // Messages returns the message of each finding.

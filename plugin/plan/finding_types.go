@@ -1,6 +1,6 @@
 package plan
 
-// RestartEffect is the type of the effects that restart or stop Pods. Package effects lists all types of effects.
+// RestartEffect is the type of the effects that restart or stop Pods. Package failon lists all types of effects.
 const RestartEffect = "restart"
 
 // The types whose effects are never warnings.
@@ -9,7 +9,7 @@ const (
 	NewObjectEffect   = "new-object"
 )
 
-// The types of the remarks that are warnings.
+// The types of the remarks that are warnings. Each has a row in package failon.
 const (
 	TypeActiveFlux      = "active-flux"
 	TypeUndoneRollback  = "undone-rollback"
@@ -22,16 +22,6 @@ const (
 
 // TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
 const TypeOlderCommit = "older-commit"
-
-// FailOnHiddenTag is the Finding.FailOnName of the note that a kept image hides a changed one of the files.
-const FailOnHiddenTag = "hidden-tag"
-
-// ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
-func ListWarningTypes() []string {
-	return []string{
-		TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeActiveFlux, TypeHelmFailure,
-	}
-}
 
 // The types of the remarks that stop no run.
 const (

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -53,8 +54,8 @@ type Plan struct {
 	DeletionExcess string
 	// Findings has the effects and the remarks, except those that an Object has itself.
 	Findings Findings
-	// FailOn lists the types of findings that stop the run, see config.FailOnValues.
-	FailOn []string
+	// FailOn names the findings that stop the run.
+	FailOn failon.List
 	// Rules are the rules used for planning. They may be nil.
 	Rules *rules.Config
 	// Secrets are the values of the run that came from secret sources.

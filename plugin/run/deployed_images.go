@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -137,7 +138,7 @@ func (d deployedImages) warnAboutHiddenTags(r build.Result, remarks *plan.Findin
 			note := plan.Caution(plan.TypeImage,
 				"manifest %s: the files have changed to %s, but the run keeps %s. To deploy the change, use --image %[2]s or --keep-images=false",
 				r.Manifest, hidden, item.FormatImage())
-			note.FailOnName = plan.FailOnHiddenTag
+			note.FailOnName = failon.HiddenTag
 			remarks.Add(note.In(r.Manifest))
 		}
 	}

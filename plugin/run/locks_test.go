@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
@@ -17,12 +18,16 @@ type acceptingObserver struct{ Observer }
 func (acceptingObserver) Replanned(context.Context, *plan.Plan) error { return nil }
 
 func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
-	newPlan := func(op plan.Op, err error, failOn ...string) *plan.Plan {
-		return &plan.Plan{FailOn: failOn, Objects: []*plan.Object{
+	newPlan := func(op plan.Op, err error) *plan.Plan {
+		return &plan.Plan{Objects: []*plan.Object{
 			{Ref: object.Ref{Kind: "ConfigMap", Name: "a"}, Op: plan.OpUpdate},
 			{Ref: object.Ref{Kind: "ConfigMap", Name: "b"}, Op: op, Err: err},
 		}}
 	}
+	failOn, err := failon.Parse("data", failon.ListWords())
+	require.NoError(t, err)
+	unreadable := newPlan(plan.OpError, errors.New("timeout"))
+	unreadable.FailOn = failOn
 	for name, c := range map[string]struct {
 		next     *plan.Plan
 		isAtomic bool
@@ -31,7 +36,7 @@ func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 		"the same changes":             {next: newPlan(plan.OpUpdate, nil), isAtomic: true},
 		"a conflict":                   {next: newPlan(plan.OpRefuse, nil)},
 		"a conflict with --atomic":     {next: newPlan(plan.OpRefuse, nil), isAtomic: true, fails: "--atomic needs a plan"},
-		"a failed read with --fail-on": {next: newPlan(plan.OpError, errors.New("timeout"), "data"), fails: "--fail-on can't check"},
+		"a failed read with --fail-on": {next: unreadable, fails: "--fail-on can't check"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := &Apply{options: Options{Agreed: true}, own: ApplyOptions{Atomic: c.isAtomic}}

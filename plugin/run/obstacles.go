@@ -7,12 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -45,7 +44,7 @@ func (p *proposal) findObstacle() error {
 
 // refuseFindings refuses a plan that has a finding of --fail-on.
 func refuseFindings(p *plan.Plan) error {
-	if err := p.CheckFailOn(); err != nil {
+	if err := report.CheckFailOn(p); err != nil {
 		return host.Refuse("%w\nnothing was written", err)
 	}
 	return nil
@@ -62,7 +61,7 @@ func checkComplete(p *plan.Plan) error {
 // isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either --fail-on needs
 // their effects, or no record lists them, as for the objects of a Helm release.
 func isStoppedByHolds(p *plan.Plan, records map[string]*state.Record) bool {
-	needsEffects := sets.New(p.FailOn...).HasAny(plan.FailOnWarning, "data", "broken-link")
+	needsEffects := p.FailOn.Has(failon.Warning, "data", "broken-link")
 	return slices.ContainsFunc(p.Leftover, func(l plan.Leftover) bool {
 		return l.IsHeld && (needsEffects || !isRecorded(records[l.Manifest], l.Ref()))
 	})
@@ -71,7 +70,7 @@ func isStoppedByHolds(p *plan.Plan, records map[string]*state.Record) bool {
 // isUncheckable reports whether --fail-on lacks the changes of an object, for another reason than a missing right.
 func isUncheckable(p *plan.Plan) bool {
 	hasFailed := func(o *plan.Object) bool { return o.Unverified == "" && cluster.IsFailedRead(o.Err) }
-	return sets.New(p.FailOn...).HasAny(config.FailOnValues()...) && slices.ContainsFunc(p.Objects, hasFailed)
+	return p.FailOn.HasFileWord() && slices.ContainsFunc(p.Objects, hasFailed)
 }
 
 // maxRefusals limits the number of refused objects in an error.

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -54,7 +55,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 // DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
 func (p *Planned) DescribeObstacle() string {
-	for _, err := range []error{p.Plan.CheckFailOn(), p.Plan.OrderErr, p.moveErr} {
+	for _, err := range []error{report.CheckFailOn(p.Plan), p.Plan.OrderErr, p.moveErr} {
 		if err != nil {
 			return "it: " + err.Error()
 		}

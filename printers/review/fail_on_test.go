@@ -8,22 +8,25 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 func TestDocumentsSayWhetherFailOnRefusesThePlan(t *testing.T) {
 	for _, view := range []func(*report.Plan, printers.Options) error{Markdown, HTML} {
-		show := func(failOn ...string) string {
+		show := func(value string) string {
+			failOn, err := failon.Parse(value, failon.ListWords())
+			require.NoError(t, err)
 			r := &report.Plan{FailOn: failOn, Effects: []plan.Finding{newEffect(plan.SeverityInfo, "<img>", "restarts")}}
 			r.Effects[0].IsEffect = true
 			var out strings.Builder
 			require.NoError(t, view(r, printers.DefaultOptions(&out)))
 			return out.String()
 		}
-		assert.NotContains(t, show(), "--fail-on")
-		assert.NotContains(t, show(plan.FailOnWarning), "--fail-on")
+		assert.NotContains(t, show(failon.None), "--fail-on")
+		assert.NotContains(t, show(failon.Warning), "--fail-on")
 		assert.Contains(t, show(plan.RestartEffect), refusalTitle)
-		assert.Contains(t, show(plan.RestartEffect), "Deployment shop/&lt;img&gt; (restart)")
+		assert.Contains(t, show(plan.RestartEffect), "Deployment shop/&lt;img&gt; restarts (restart)")
 	}
 }

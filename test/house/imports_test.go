@@ -60,7 +60,7 @@ var mayImport = map[string][]string{
 	"plugin/rules":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/object/fields", "plugin/rules/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/config/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/config":         {"plugin/object", "plugin/mask", "plugin/config/tfstate", "plugin/rules"},
+	"plugin/config":         {"plugin/plan/failon", "plugin/object", "plugin/mask", "plugin/config/tfstate", "plugin/rules"},
 	"plugin/build":          {"plugin/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/rules", "plugin/config", "plugin/config/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":           {"plugin/cluster/pods", "plugin/text/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/object/fields", "plugin/rules", "plugin/readiness"},
@@ -68,6 +68,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/admission": {"plugin/object", "plugin/object/fields", "plugin/plan"},
 	"plugin/plan/held":      {"plugin/object", "plugin/plan"},
 	"plugin/plan/apierror":  {},
+	"plugin/plan/failon":    {},
 	"plugin/plan/check":     {"plugin/object/fields"},
 	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
 	"plugin/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},

@@ -1,17 +1,13 @@
 package options
 
 import (
-	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 )
 
@@ -34,20 +30,21 @@ func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 }
 
 // AddFailOnFlag adds --fail-on. defaultText ends its help.
-func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
-	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
+func AddFailOnFlag(cmd *cobra.Command, list *failon.List, defaultText string) {
+	flags.For(cmd).Var(FailOnValue{list, failon.ListWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
 		"warning (any warning), drift (overwritten live changes), added (fields that people added), "+
 		"older-commit (files older than the deployed ones), hidden-tag (a changed image that --keep-images ignores), or none. "+
-		"You can also name a type of warning or note: "+strings.Join(slices.Concat(effects.Types(), plan.ListWarningTypes()), ", ")+
-		". To turn off one type, write it like --fail-on=-data"+defaultText,
+		"You can also name a type of warning or note: "+strings.Join(failon.ListNames(failon.ClassEffect, failon.ClassWarning), ", ")+
+		". To accept one check and keep the others, write it like --fail-on=-data or --fail-on=-drift"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
 		flags.Briefly("Exit with 3, before any write, on findings such as warning, drift or older-commit"))
 }
 
 // AddFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
-func AddFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
-	flags.For(cmd).Var(failOnValue{values, []string{plan.FailOnAdded, FailOnNone}}, FailOnFlag,
-		"Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)", flags.Changes)
+func AddFailOnAddedFlag(cmd *cobra.Command, list *failon.List) {
+	allowed := []string{failon.Added, failon.Except(failon.Added).String(), failon.None}
+	flags.For(cmd).Var(FailOnValue{list, allowed}, FailOnFlag,
+		"Exit with 3 on these findings: added (fields that people added), or none. --fail-on=-added accepts them (default spec.failOn)", flags.Changes)
 }
 
 // OptionalBool is a boolean flag that is nil unless it is given.
@@ -67,34 +64,22 @@ func (b OptionalBool) Set(text string) error {
 	return err
 }
 
-// failOnValue is the list of --fail-on. It is nil unless the flag is given.
-type failOnValue struct {
-	values  *[]string
+// FailOnValue is the flag --fail-on. List is empty unless the flag is given.
+type FailOnValue struct {
+	List    *failon.List
 	allowed []string
 }
 
-// FailOnNone is no type of finding, so it only replaces spec.failOn.
-const FailOnNone = "none"
+// Type implements pflag.Value.
+func (v FailOnValue) Type() string   { return "strings" }
+func (v FailOnValue) String() string { return v.List.String() }
 
-// FailOnWords returns the values that --fail-on accepts. Unlike spec.failOn, it can accept a type of effect, because
-// a flag only lasts for one run.
-func FailOnWords() []string {
-	words := config.FailOnValues()
-	for _, name := range effects.Types() {
-		words = append(words, plan.AcceptPrefix+name)
+// Set implements pflag.Value. A second flag adds to the first.
+func (v FailOnValue) Set(text string) error {
+	list, err := failon.Parse(text, v.allowed)
+	if err != nil {
+		return err
 	}
-	return append(words, FailOnNone)
-}
-
-func (v failOnValue) Type() string   { return "strings" }
-func (v failOnValue) String() string { return strings.Join(*v.values, ",") }
-
-func (v failOnValue) Set(text string) error {
-	for word := range strings.SplitSeq(text, ",") {
-		if !slices.Contains(v.allowed, word) {
-			return fmt.Errorf("wanted one of %s, found %q", strings.Join(v.allowed, ", "), word)
-		}
-		*v.values = append(*v.values, word)
-	}
+	*v.List = append(*v.List, list...)
 	return nil
 }

@@ -165,7 +165,7 @@ func TestFailOnNeedsNoPermissionForDevices(t *testing.T) {
 		c.edits = texts("old", "next")
 		found, _ := c.find(t)
 		assert.Equal(t, 1, plan.Findings(found).Count("broken-link"), name)
-		assert.Equal(t, c.stops, plan.CheckFindings(texts("broken-link"), 0, nil, found) != nil, name)
+		assert.Equal(t, c.stops, isRefused(t, "broken-link", found), name)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -40,7 +41,7 @@ func combine(searches ...search) search {
 	}
 }
 
-// allChecks returns the checks in the order of their output.
+// allChecks returns the checks in the order of their output. Each has a row in package failon.
 func allChecks() []effectType {
 	return []effectType{
 		{"data", combine(findDataLoss, findUnmountedClaims, findOtherWriters)},
@@ -59,15 +60,6 @@ func allChecks() []effectType {
 		{plan.StaleConfigEffect, findStaleConfig},
 		{plan.RestartEffect, combine(findRestarts, findReloads, findEarlyStops, findWaitsForClaims)},
 	}
-}
-
-// Types returns the types of effects.
-func Types() []string {
-	var names []string
-	for _, c := range allChecks() {
-		names = append(names, c.name)
-	}
-	return names
 }
 
 // Cluster is the access that the checks need. Create is only called as a dry run.
@@ -255,11 +247,12 @@ func splitList(text string) []string {
 // CheckAnnotations returns a caution for each accepted type that doesn't exist.
 func CheckAnnotations(p *plan.Plan) plan.Findings {
 	var out plan.Findings
+	types := failon.ListNames(failon.ClassEffect)
 	for _, o := range p.Objects {
 		for _, name := range readAccepted(o) {
-			if !slices.Contains(Types(), name) {
+			if !slices.Contains(types, name) {
 				out.Add(plan.Caution(plan.TypeInput, "%s: the annotation %s names an unknown type of effect%s",
-					o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())).About(o.Ref))
+					o.Ref, plan.AcceptAnnotation, wording.Near(name, types)).About(o.Ref))
 			}
 		}
 	}

@@ -7,18 +7,26 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestFailOnKnowsEveryType(t *testing.T) {
-	values := append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning)
-	for _, name := range append(plan.ListWarningTypes(), plan.TypeOlderCommit, plan.FailOnHiddenTag) {
-		values = append(values, name, plan.AcceptPrefix+name)
+	var names []string
+	for _, c := range allChecks() {
+		names = append(names, c.name)
 	}
-	assert.ElementsMatch(t, values, config.FailOnValues())
+	assert.Equal(t, names, failon.ListNames(failon.ClassEffect))
+}
+
+// isRefused reports whether a value of --fail-on stops a run with these effects.
+func isRefused(t *testing.T, value string, found plan.Findings) bool {
+	t.Helper()
+	list, err := failon.Parse(value, failon.ListWords())
+	require.NoError(t, err)
+	return plan.CheckFindings(list, 0, nil, found) != nil
 }
 
 func TestHarmlessChangesSendNoRequest(t *testing.T) {

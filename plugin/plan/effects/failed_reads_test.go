@@ -36,10 +36,10 @@ func TestAFailedListIsReportedEvenIfTheCheckIgnoresIt(t *testing.T) {
 	} {
 		broken := brokenCluster{&stubCluster{}, failure}
 		found := Finder{Cluster: broken, Pods: pods.NewReader(broken)}.Find(t.Context(), p)
-		for _, failOn := range []string{plan.FailOnWarning, "pods-refused"} {
-			assert.Equal(t, stops, plan.CheckFindings([]string{failOn}, 0, nil, found) != nil, "%s: %v", failOn, failure)
+		for _, failOn := range []string{"warning", "pods-refused"} {
+			assert.Equal(t, stops, isRefused(t, failOn, found), "%s: %v", failOn, failure)
 		}
-		assert.NoError(t, plan.CheckFindings([]string{"rights"}, 0, nil, found))
+		assert.False(t, isRefused(t, "rights", found))
 	}
 }
 
@@ -58,5 +58,5 @@ func TestAnotherObjectDoesNotAcceptAFailedList(t *testing.T) {
 	p.Objects = append(accepting.Objects, p.Objects...)
 	broken := brokenCluster{&stubCluster{}, apierrors.NewInternalError(errors.New("broken"))}
 	found := Finder{Cluster: broken, Pods: pods.NewReader(broken)}.Find(t.Context(), p)
-	assert.Error(t, plan.CheckFindings([]string{"pods-refused"}, 0, nil, found))
+	assert.True(t, isRefused(t, "pods-refused", found))
 }

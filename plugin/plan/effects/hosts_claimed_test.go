@@ -57,6 +57,6 @@ func TestSearchForHostsWithoutAnAnswerStopsNoRun(t *testing.T) {
 		if assert.Len(t, hosts, 1) {
 			assert.Equal(t, plan.SeverityNotChecked, hosts[0].Severity)
 		}
-		assert.NoError(t, plan.CheckFindings(texts("host", plan.FailOnWarning), 0, nil, found))
+		assert.False(t, isRefused(t, "host,warning", found))
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -92,7 +93,7 @@ type Policy struct {
 	// MaxPrune refuses all deletions if their number exceeds the limit.
 	MaxPrune prune.Limit
 	// FailOn is that of the plan.
-	FailOn []string
+	FailOn failon.List
 	// WhyUnpruned is the reason for left-over objects that no guard keeps, if Prune was turned off.
 	WhyUnpruned string
 	// IsPreview reports whether an environment is a preview. It may be nil.

@@ -18,3 +18,25 @@ func (r *Plan) CheckFailOn() error {
 	}
 	return plan.CheckFindings(r.FailOn, kept, drifted, r.listFindings())
 }
+
+// CheckFailOn is Plan.CheckFailOn for a plan without a report. It masks the findings, but saves the time for the objects.
+func CheckFailOn(p *plan.Plan) error {
+	if p.FailOn.IsOff() {
+		return nil
+	}
+	kept := 0
+	var drifted []object.Ref
+	for _, o := range p.Objects {
+		if plan.OverwritesDrift(o.Op, o.Missing, o.Differences) {
+			drifted = append(drifted, o.Ref)
+		}
+		for _, f := range o.Added {
+			if !f.Overwritten && !o.Removes(f) {
+				kept++
+			}
+		}
+	}
+	var masked Plan
+	newBuilder(p, p.Masker()).addFindings(&masked, p.Findings)
+	return plan.CheckFindings(p.FailOn, kept, drifted, masked.listFindings())
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -21,7 +22,7 @@ func (b builder) addFindings(r *Plan, findings plan.Findings) {
 }
 
 // SetFailOn sets the values of --fail-on, and marks the findings that they accept.
-func (r *Plan) SetFailOn(values []string) {
+func (r *Plan) SetFailOn(values failon.List) {
 	r.FailOn = values
 	r.Effects = plan.Findings(r.Effects).Accept(values)
 	r.SetRemarks(r.Remarks.Accept(values))

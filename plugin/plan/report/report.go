@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -41,7 +42,7 @@ type Plan struct {
 	// IsPast is set for changes that a run has already made.
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.
-	FailOn []string `json:"-"`
+	FailOn failon.List `json:"-"`
 	// AddedRemedy names what removes the fields that were added by hand, if --remove-added doesn't.
 	AddedRemedy string `json:"-"`
 	// hasOtherDifference is set if a finding counts as a difference.

@@ -61,8 +61,7 @@ func (f Failure) describe(objects []object.Ref, controller helm.Controller) plan
 	if f.Doubt != "" {
 		return plan.Caution(plan.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Doubt, text)
 	}
-	return plan.Warning(plan.TypeHelmFailure, "Helm fails%s: %s. To accept this warning, add --fail-on=%s",
-		place, text, plan.AcceptPrefix+plan.TypeHelmFailure)
+	return plan.Warning(plan.TypeHelmFailure, "Helm fails%s: %s", place, text)
 }
 
 func listBriefly(objects []object.Ref) (names []string) {

@@ -51,7 +51,7 @@ func TestEqualFailuresShareOneFinding(t *testing.T) {
 	b.Object.Name = "b"
 	findings := Describe([]Failure{a, b, a}, helm.Controller{})
 	require.Len(t, findings, 1)
-	assert.Equal(t, "Helm fails at Secret a, Secret b: it is taken. Use --take-ownership. To accept this warning, add --fail-on=-helm-failure", findings[0].Message)
+	assert.Equal(t, "Helm fails at Secret a, Secret b: it is taken. Use --take-ownership", findings[0].Message)
 	assert.Equal(t, []plan.EffectObject{{Kind: "Secret", Name: "b"}}, findings[0].OtherObjects)
 }
 
