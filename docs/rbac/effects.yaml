@@ -1,5 +1,5 @@
-# Optional, beside another role: lets diff, plan and apply check all effects. Without one of
-# these permissions, its check reports "not checked" and the run goes on.
+# Optional, beside another role: lets diff, plan and apply check all effects, and status check the Jobs of
+# a CronJob. Without one of these permissions, its check reports "not checked" and the command goes on.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-effects, namespace: APP}
@@ -10,7 +10,7 @@ rules:
 - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [list]}
 - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list]}
 - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [list]}
-- {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
+- {apiGroups: [batch], resources: [cronjobs, jobs], verbs: [list]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [list]}
 - {apiGroups: [resource.k8s.io], resources: [resourceclaims, resourceclaimtemplates], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
