@@ -4,7 +4,9 @@
 # TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
 # The environment staging needs a KUBECONFIG too. Limit it to main.
 # The environment preview needs a KUBECONFIG without permissions in production, since every branch can read it.
-# Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
+#
+# The plugin has no release yet. Run `make archive` in its clone, on Linux with x86-64. Upload bin/krew/tazuna.tar.gz
+# to a server that your jobs can reach. Set ARCHIVE to its URL, and ARCHIVE_SHA256 to its SHA-256 checksum.
 name: deploy
 
 on:
@@ -12,6 +14,11 @@ on:
     types: [opened, reopened, synchronize, closed]
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      extra_flags:
+        description: Flags for a refused release, such as --fail-on=-drift --remove-added
+        type: string
   schedule:
     - cron: "17 5 * * *"
 
@@ -26,8 +33,9 @@ defaults:
     shell: bash
 
 env:
-  ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  ARCHIVE: FILL-IN
   ARCHIVE_SHA256: FILL-IN
+  EXTRA_FLAGS: ${{ inputs.extra_flags }} # in the text of a script, the input could run commands
   IMAGE: registry.example.com/shop/web
   TAZUNA_VIEW: changes
 
@@ -122,7 +130,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
   staging:
-    if: github.event_name == 'push'
+    if: github.event_name == 'push' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     environment: staging
     concurrency: staging
@@ -132,14 +140,24 @@ jobs:
           persist-credentials: false
       - *install
       - run: |
+          # Only these flags are allowed. For example, --context would bypass the approver, and --show-secrets would leak.
+          allowed='--fail-on=-[a-z-]+(,-[a-z-]+)*|--recreate|--force-conflicts|--remove-added|--prune-protected'
+          for flag in $EXTRA_FLAGS; do
+            if ! printf '%s\n' "$flag" | grep -Eqx -e "$allowed"; then
+              echo "EXTRA_FLAGS only takes --fail-on=-TYPE, --recreate, --force-conflicts, --remove-added and --prune-protected" >&2
+              exit 1
+            fi
+          done
+      - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --fail-fast --lock-timeout 10m --yes
+          # shellcheck disable=SC2086 # each flag is a word
+          kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --fail-fast --lock-timeout 10m --yes $EXTRA_FLAGS
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
 
   plan:
-    needs: staging
+    needs: staging # that job has checked EXTRA_FLAGS
     runs-on: ubuntu-latest
     environment: prod-plan
     steps:
@@ -150,8 +168,10 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          printf 'Extra flags: %s\n\n' "${EXTRA_FLAGS:-none}" >>"$GITHUB_STEP_SUMMARY"
           # Staging may already run a later commit, so the plan names its own image.
-          kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
+          # shellcheck disable=SC2086 # each flag is a word
+          kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown $EXTRA_FLAGS >>"$GITHUB_STEP_SUMMARY"
           kubectl-tazuna apply --plan plan.json --dry-run # fails if the plan has a refusal
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
@@ -160,6 +180,7 @@ jobs:
         with:
           name: plan
           path: plan.json
+          overwrite: true # a repeated job uploads its plan again
 
   apply:
     needs: plan
@@ -193,6 +214,6 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna diff -e prod --prune --keep-images --fail-on added
+          kubectl-tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}

@@ -6,12 +6,17 @@
 # By default, GitLab starts waiting jobs in any order. Set the process mode of the resource group staging
 # to oldest_first. Only its API can do that:
 #   glab api --method PUT projects/:id/resource_groups/staging -f process_mode=oldest_first
-# Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
+#
+# The plugin has no release yet. Run `make archive` in its clone, on Linux with x86-64. Upload bin/krew/tazuna.tar.gz
+# to a server that your jobs can reach. Set ARCHIVE to its URL, and ARCHIVE_SHA256 to its SHA-256 checksum.
 stages: [plan, apply]
 
 variables:
-  ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  ARCHIVE: FILL-IN
   ARCHIVE_SHA256: FILL-IN
+  EXTRA_FLAGS:
+    value: ""
+    description: Flags for a refused release, such as --fail-on=-drift --remove-added
   IMAGE: registry.example.com/shop/web
   TAZUNA_VIEW: changes
 
@@ -42,8 +47,18 @@ plan:
   environment: staging # GitLab can then refuse an outdated deployment
   resource_group: staging # no other pipeline changes staging between the two commands
   script:
-    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes
-    - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always
+    - |
+      # Only these flags are allowed. For example, --context would bypass the approver, and --show-secrets would leak.
+      allowed='--fail-on=-[a-z-]+(,-[a-z-]+)*|--recreate|--force-conflicts|--remove-added|--prune-protected'
+      for flag in $EXTRA_FLAGS; do
+        if ! printf '%s\n' "$flag" | grep -Eqx -e "$allowed"; then
+          echo "EXTRA_FLAGS only takes --fail-on=-TYPE, --recreate, --force-conflicts, --remove-added and --prune-protected" >&2
+          exit 1
+        fi
+      done
+    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes $EXTRA_FLAGS
+    - 'echo "Extra flags: ${EXTRA_FLAGS:-none}"'
+    - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always $EXTRA_FLAGS
     - kubectl-tazuna apply --plan plan.json --dry-run >/dev/null # fails if the plan has a refusal
   artifacts:
     paths: [plan.json]
@@ -64,4 +79,4 @@ drift:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - kubectl-tazuna diff -e prod --prune --keep-images --fail-on added
+    - kubectl-tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag

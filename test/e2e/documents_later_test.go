@@ -22,7 +22,7 @@ export TAZUNA_DESTROY_EXECUTABLE=true
 `
 
 	afterProduction = `release() { kubectl tazuna apply -e prod --prune --atomic --fail-fast --yes "$@"; }
-nightly() { kubectl tazuna diff -e prod --prune --fail-on added,hidden-tag; }
+nightly() { kubectl tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag; }
 web=registry.example.com/shop/web
 live web:1.4.2-fix deployment/web
 
@@ -46,6 +46,7 @@ edit chart/values.yaml s/1.0.0/1.7/
 exits 3 release
 exits 3 nightly
 edit tazuna.yaml /keepImages:/d
+nightly() { kubectl tazuna diff -e prod --prune --fail-on added,hidden-tag; }
 release --fail-on=-dropped-override
 live web:1.7 deployment/web
 

@@ -24,7 +24,7 @@ echo '{replicas: 1, timeout: 10s, tag: 1.0.0}' >chart/values.yaml
 
 // jobVariables stands in for the variables and secrets of both CI systems.
 const jobVariables = `export IMAGE=registry.example.com/shop/web TAZUNA_PLAN_KEY=0123456789abcdef KUBECONFIG_TEXT="$(cat "$KUBECONFIG")"
-export GITHUB_BASE_REF=main GITHUB_SHA=aaaaaaa GITHUB_STEP_SUMMARY=summary.md RUNNER_TEMP=.
+export GITHUB_BASE_REF=main GITHUB_SHA=aaaaaaa GITHUB_STEP_SUMMARY=summary.md RUNNER_TEMP=. EXTRA_FLAGS=
 export CI_COMMIT_SHA=bbbbbbb CI_MERGE_REQUEST_DIFF_BASE_SHA="$(git rev-parse HEAD)"
 `
 
@@ -34,19 +34,13 @@ const laterCommit = `kubectl-tazuna apply -e staging --image "$IMAGE:later" --ye
 func TestPullRequestGuide(t *testing.T) {
 	t.Parallel()
 	b := newSlowSite(t).newSandbox(t, "guide")
-	guides := filepath.Join(repository(t), "docs", "guides")
-	read := func(name string) string {
-		text, err := os.ReadFile(filepath.Join(guides, name))
-		require.NoError(t, err)
-		return string(text)
-	}
 	// The control plane is shared. Both names have the same length, so the columns of the output stay.
-	document := strings.ReplaceAll(read("pull-requests.md"), "storefront", b.namespace)
+	document := strings.ReplaceAll(readGuide(t, "pull-requests.md"), "storefront", b.namespace)
 	b.file(t, "tazuna.yaml", fence.FindStringSubmatch(document)[2])
 	b.follow(t, reader{env: asOnTerminal(), prepare: pullRequest}, document)
 	assert.Contains(t, b.read(t, "plan.md"), "web:1.4.2")
 
-	document = strings.ReplaceAll(read("images.md"), "storefront", b.namespace)
+	document = strings.ReplaceAll(readGuide(t, "images.md"), "storefront", b.namespace)
 	b.follow(t, reader{prepare: strings.ReplaceAll(stagingContext, "shop", b.namespace), later: afterImages}, document)
 
 	const workflow = "github-actions.yaml"
@@ -56,7 +50,7 @@ func TestPullRequestGuide(t *testing.T) {
 	} {
 		b.file(t, pipeline.diff, "")
 		for job := range strings.FieldsSeq(pipeline.jobs) {
-			script := findPluginSteps(t, read(pipeline.file), job)
+			script := findPluginSteps(t, readGuide(t, pipeline.file), job)
 			if job == "diff" {
 				script = "export KUBECONFIG=none\n" + script
 			}
@@ -73,24 +67,31 @@ func TestPullRequestGuide(t *testing.T) {
 
 	b.kubectl(t, "set", "image", "deployment/web", "*=web:hotfix", "--field-manager", "on-call")
 	for _, file := range []string{workflow, "gitlab-ci.yaml"} {
-		script := "GITHUB_SHA=ccccccc CI_COMMIT_SHA=ccccccc\n" + findPluginSteps(t, read(file), "plan")
+		script := "GITHUB_SHA=ccccccc CI_COMMIT_SHA=ccccccc\n" + findPluginSteps(t, readGuide(t, file), "plan")
 		assert.Equal(t, 3, b.inHome(t, jobVariables+script), "%s plans over a hotfix", file)
 	}
 
-	b.file(t, "tazuna.yaml", strings.ReplaceAll(fence.FindStringSubmatch(read("previews.md"))[2], "site", b.namespace+"-site"))
-	preview := findPluginSteps(t, read(workflow), "preview")
+	b.file(t, "tazuna.yaml", strings.ReplaceAll(fence.FindStringSubmatch(readGuide(t, "previews.md"))[2], "site", b.namespace+"-site"))
+	preview := findPluginSteps(t, readGuide(t, workflow), "preview")
 	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=opened\n"+preview+"kubectl get deployment web -n preview-pr-7"))
 	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=closed\n"+preview+"! kubectl get namespace preview-pr-7"))
-	b.checkOldPreviews(t, preview, findPluginSteps(t, read(workflow), "old-previews"))
+	b.checkOldPreviews(t, preview, findPluginSteps(t, readGuide(t, workflow), "old-previews"))
 
 	t.Run("actionlint", func(t *testing.T) {
 		t.Parallel()
 		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
 			t.Skip("needs actionlint: run `make test-rest` with micromamba")
 		}
-		out, code := b.shell(t, "actionlint "+b.file(t, workflow, read(workflow)))
+		out, code := b.shell(t, "actionlint "+b.file(t, workflow, readGuide(t, workflow)))
 		assert.Zero(t, code, out)
 	})
+}
+
+func readGuide(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "guides", name))
+	require.NoError(t, err)
+	return string(text)
 }
 
 // checkOldPreviews runs the scheduled job. GitHub fails for pull request 71, 72 is closed, and 73 is open.
@@ -116,7 +117,7 @@ gh() {
 	assert.Equal(t, []string{"namespace/preview-pr-71", "namespace/preview-pr-73"}, strings.Fields(left))
 }
 
-// findPluginSteps returns the steps of a job that run the plugin, for GitHub or GitLab.
+// findPluginSteps returns the steps of a job that run the plugin or check its flags, for GitHub or GitLab.
 func findPluginSteps(t *testing.T, pipeline, name string) string {
 	t.Helper()
 	type job struct {
@@ -130,7 +131,7 @@ func findPluginSteps(t *testing.T, pipeline, name string) string {
 	require.NoError(t, yamlio.Unmarshal([]byte(pipeline), name, &file))
 	steps := map[string]job{"diff": file.Diff, "plan": file.Plan, "apply": file.Apply, "drift": file.Drift}[name].Script
 	for _, step := range file.Jobs[name].Steps {
-		if strings.Contains(step.Run, "kubectl-tazuna ") {
+		if strings.Contains(step.Run, "kubectl-tazuna ") || strings.Contains(step.Run, "$EXTRA_FLAGS") {
 			steps = append(steps, step.Run)
 		}
 	}
