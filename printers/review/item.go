@@ -95,8 +95,7 @@ func (o layout) describeChange(labels labeler, c report.Change) item {
 	case c.IsChecksum() && c.IsRoutine():
 		it.brief = as(styleNote, "changed")
 	case c.Path.IsVariable():
-		it.change.Before = unwrapVariable(c.Before)
-		it.change.After = unwrapVariable(c.After)
+		it.change = unwrapVariables(c)
 	default:
 		it.brief = describeSchemaPart(r, c)
 	}

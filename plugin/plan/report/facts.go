@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -8,11 +9,15 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-const definitionKind = "CustomResourceDefinition"
+const (
+	definitionKind  = "CustomResourceDefinition"
+	maxCommandWords = 8
+)
 
 // Fact is a main property of an object. It has either values, such as its images, or a count. Label
 // may be empty for values, and is the counted noun otherwise.
@@ -45,6 +50,7 @@ func (o Object) MainFacts() []Fact {
 	}
 	add("replicas", spec["replicas"])
 	add("schedule", spec["schedule"])
+	add("runs", o.findJobCommand())
 	add("", spec["type"])
 	add("port", collectField(spec["ports"], "port")...)
 	add("", collectField(spec["rules"], "host")...)
@@ -97,6 +103,22 @@ func (o Object) listImages() []any {
 	spec := findPodSpec(o.After)
 	images := append(collectField(spec["containers"], "image"), collectField(spec["initContainers"], "image")...)
 	return slices.DeleteFunc(images, func(image any) bool { return image == nil })
+}
+
+// findJobCommand returns the start of the command line of a Job or a CronJob, or nil. Jobs often share their image.
+func (o Object) findJobCommand() any {
+	containers := fields.MapsAt(findPodSpec(o.After), "containers")
+	if (o.Kind != kinds.Job.Kind && o.Kind != kinds.CronJob.Kind) || len(containers) == 0 {
+		return nil
+	}
+	words := strings.Fields(fmt.Sprintln(slices.Concat(asList(containers[0]["command"]), asList(containers[0]["args"]))...))
+	switch {
+	case len(words) == 0:
+		return nil
+	case len(words) > maxCommandWords:
+		words = append(words[:maxCommandWords], "…")
+	}
+	return strings.Join(words, " ")
 }
 
 // CountContainers returns the number of containers of all types. If the two versions differ, it returns the higher one.

@@ -13,7 +13,7 @@ spec:
       template:
         spec:
           initContainers: [{name: wait, image: "registry.example.com/platform/wait:1@sha256:{{hash "wait"}}"}]
-          containers: [{name: import, image: "registry.example.com/somebody-else/importer:nightly"}]
+          containers: [{name: import, image: "registry.example.com/somebody-else/importer:nightly", command: [rake], args: ["holidays:import"]}]
 {{range 4}}
 ---
 {apiVersion: v1, kind: ServiceAccount, metadata: {name: importer-{{.}}, namespace: shop-production}}
