@@ -42,6 +42,8 @@ func bySigns(live *unstructured.Unstructured) Verdict {
 	switch {
 	case found.meaning == needsPerson && verdict.State != Failed:
 		verdict = Verdict{Reason: found.text, IsPaused: true, Source: FromSigns}
+	case verdict.State == Waiting && found.namesObstacle && FindCondition(live.Object, "Reconciling").Status == "True":
+		verdict.Reason = found.text // kstatus only quotes Reconciling
 	case verdict.State != Ready:
 		verdict.Reason = cmp.Or(verdict.Reason, found.text)
 	case found.meaning == failure:

@@ -80,7 +80,7 @@ func QuoteCurrentGeneration(live *unstructured.Unstructured) string {
 		}
 		s := readConditionSign(c)
 		isExplanation := s.meaning >= progress || hasUnknownWords(c)
-		if isExplanation && (best.text == "" || s.meaning > best.meaning) {
+		if isExplanation && (best.text == "" || s.explainsMore(best)) {
 			best = s
 		}
 	}

@@ -87,7 +87,17 @@ func readConditionSign(c Condition) sign {
 		s.meaning = failure
 		s.isMinor = true
 	}
+	s.namesObstacle = hasObstacle(c)
 	return s
+}
+
+// hasObstacle reports whether a condition that holds an object back says why, as in Ready=False with SourceNotReady.
+func hasObstacle(c Condition) bool {
+	isAboutWork := slices.ContainsFunc(splitWords(c.Reason), func(word string) bool { return lookUp(word) == progress })
+	if isAboutWork || c.Text() == "" {
+		return false
+	}
+	return c.Status == "False" || readMeaning(c.Reason) >= progress
 }
 
 // readProgress reads a condition such as Progressing. As in a Deployment, it may stay True after the work.

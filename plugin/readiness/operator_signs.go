@@ -20,6 +20,16 @@ type sign struct {
 	text string
 	// isMinor is set if the sign may be about a part of the object, or about its past.
 	isMinor bool
+	// namesObstacle is set if the sign says what is missing, and not only that the operator is at work.
+	namesObstacle bool
+}
+
+// explainsMore reports whether a sign is a better quote than another one.
+func (s sign) explainsMore(other sign) bool {
+	if s.meaning != other.meaning {
+		return s.meaning > other.meaning
+	}
+	return s.namesObstacle && !other.namesObstacle
 }
 
 // findSign returns the sign that keeps a custom resource from being ready. It is zero if there is none.
@@ -50,7 +60,7 @@ func ReportsFailure(live *unstructured.Unstructured) bool {
 
 func findWorst(all []sign) (worst sign) {
 	for _, s := range all {
-		if s.meaning >= progress && s.meaning > worst.meaning {
+		if s.meaning >= progress && s.explainsMore(worst) {
 			worst = s
 		}
 	}
