@@ -3,6 +3,7 @@ package readiness
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -25,6 +26,9 @@ type Trouble struct {
 	// Container is the container in trouble. Previous says that the log of its last run helps.
 	Container string
 	Previous  bool
+	// FailingSince is set for a running container of a Pod that has been ready. Its log before that time
+	// doesn't explain the trouble.
+	FailingSince time.Time
 	// Waiting is the kubelet's reason why that container waits, such as ImagePullBackOff.
 	Waiting string
 	Ending  Ending
@@ -100,15 +104,18 @@ func JudgePod(p Pod) Trouble {
 		// The Pod has its volumes and its network, so the warnings about them are over.
 		events = slice.Filter(events, func(e Event) bool { return e.Reason == "Unhealthy" || e.Reason == "Killing" })
 	}
+	ready := FindCondition(p.Object, "Ready")
 	for _, c := range containers {
 		t := c.judge(events)
+		if t.Ending == NotEnded {
+			t.FailingSince = c.findFirstFailedProbe(ready, pod)
+		}
 		if t.rank > worst.rank {
 			worst = t
 		}
 	}
 	scheduled := FindCondition(p.Object, "PodScheduled")
 	disrupted := FindCondition(p.Object, "DisruptionTarget")
-	ready := FindCondition(p.Object, "Ready")
 	hasFailed := pod.Status.Phase == corev1.PodFailed
 	switch {
 	case pod.Status.Phase == corev1.PodSucceeded && pod.Status.Reason == "":

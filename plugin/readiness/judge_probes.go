@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -31,6 +32,21 @@ func findReadyMoment(pod *unstructured.Unstructured) time.Time {
 		return ready.Changed.Add(-maxStatusLag)
 	}
 	return time.Time{}
+}
+
+// maxProbeLag is how long before the first failed probe a program may have logged the cause.
+const maxProbeLag = 10 * time.Second
+
+// findFirstFailedProbe returns a time shortly before a running container began to fail its readiness probe. The time
+// is zero unless its Pod has been ready.
+func (c container) findFirstFailedProbe(ready Condition, pod *corev1.Pod) time.Time {
+	probe := c.spec.ReadinessProbe
+	isFailing := probe != nil && c.State.Running != nil && !c.Ready
+	if !isFailing || ready.Status != "False" || !hasBeenReady(ready, pod) {
+		return time.Time{}
+	}
+	period := time.Duration(probe.PeriodSeconds) * time.Second
+	return ready.Changed.Add(-period*time.Duration(probe.FailureThreshold) - maxProbeLag)
 }
 
 // maxStatusLag is how long a kubelet may take from a failed probe to the status of the Pod.

@@ -105,6 +105,8 @@ type Limit struct {
 	Lines int
 	// Bytes may be 0 for no limit. A single line may exceed it.
 	Bytes int
+	// Since leaves out earlier lines. It may be zero.
+	Since time.Time
 }
 
 var errTooLarge = errors.New("the lines exceed the limit of bytes")
@@ -127,7 +129,7 @@ func (r *Reader) Tail(ctx context.Context, s Source, previous bool, limit Limit)
 func (r *Reader) readTail(ctx context.Context, s Source, previous bool, limit Limit) ([]string, error) {
 	var texts []string
 	size := 0
-	for line, err := range r.Lines(ctx, s, cluster.LogOptions{Previous: previous, Tail: int64(limit.Lines)}) {
+	for line, err := range r.Lines(ctx, s, cluster.LogOptions{Previous: previous, Since: limit.Since, Tail: int64(limit.Lines)}) {
 		if err != nil {
 			return nil, err
 		}

@@ -52,7 +52,7 @@ type Cause struct {
 	Trouble readiness.Trouble
 	// Log is the end of Details: the lines around the error in the log, or the reason why they are missing.
 	Log []string
-	// LogQuote is the line of Log that names the error. It is empty if no log is shown.
+	// LogQuote is the message of the error in Log, as one line. It is empty if no log is shown.
 	LogQuote string
 	// IsOfLostPod is set if only the event of an ended or deleted Pod is known.
 	IsOfLostPod bool

@@ -100,7 +100,7 @@ func TestSummaryStartsWithTheMostTellingLine(t *testing.T) {
 	}
 	assert.Equal(t, []string{"exit code 2: panic: boom", "other lines in the log of Pod p:", "  start", "  \terror.go:1"},
 		summarize("start", "panic: boom", "", "\terror.go:1"))
-	assert.Equal(t, "exit code 2: KeyError: 'x'", summarize("Traceback", "KeyError: 'x'", "bye")[0])
+	assert.Equal(t, "exit code 2: KeyError: 'x'", summarize("Traceback", "KeyError: 'x'", "INFO bye")[0])
 	assert.Equal(t, []string{"exit code 2: bye", "in Pod p"}, summarize("bye"))
 	assert.Equal(t, []string{"exit code 2", "in Pod p"}, summarize(" "))
 	trouble.Ending = readiness.KilledByProbe

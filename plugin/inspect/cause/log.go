@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -19,43 +20,60 @@ const (
 	maxShownLines    = 10
 	linesBeforeError = 3
 	// maxShownBytes limits a line.
-	maxShownBytes = 4096
+	maxShownBytes = 500
 	// minCutBytes is the length from which the kubelet may have cut off the start of a termination message.
 	minCutBytes = 2048
 )
 
 // excerpt is the masked part of a program's output that a cause shows. It is zero if the output is blank.
 type excerpt struct {
-	// quote is the line that names the error, without its indentation. All views show this line.
+	// quote is the message of the error, with its lines joined. All views show it.
 	quote string
-	// lines are the quote and the lines around it.
-	lines []string
+	// lines are those of the message, and those around it. others are only the latter.
+	lines, others []string
 	// lastLine ends the whole output.
 	lastLine string
 }
 
 // newExcerpt chooses from masked lines.
 func newExcerpt(t readiness.Trouble, lines []string) excerpt {
-	lines = cutLines(lines)
 	hasEnded := t.Ending == readiness.Exited || t.Ending == readiness.OutOfMemory
-	i := errorline.Find(lines, hasEnded)
-	if i < 0 {
+	message := errorline.FindMessage(lines, hasEnded)
+	if len(message) == 0 {
 		return excerpt{}
 	}
-	start := max(min(i-linesBeforeError, len(lines)-maxShownLines), 0)
-	end := min(start+maxShownLines, len(lines))
-	return excerpt{quote: strings.TrimSpace(lines[i]), lines: lines[start:end], lastLine: findLastLine(lines)}
+	e := excerpt{lastLine: findLastLine(lines)}
+	var quoted []string
+	for _, i := range chooseShownLines(lines, message) {
+		line := shortenLine(lines[i])
+		e.lines = append(e.lines, line)
+		if slices.Contains(message, i) {
+			quoted = append(quoted, strings.TrimSpace(line))
+		} else {
+			e.others = append(e.others, line)
+		}
+	}
+	e.quote = strings.Join(quoted, " | ")
+	return e
 }
 
-// cutLines must only get masked lines, because a part of a secret can't be masked.
-func cutLines(lines []string) (cut []string) {
-	for _, line := range lines {
-		if len(line) > maxShownBytes {
-			line = strings.ToValidUTF8(line[:maxShownBytes], "") + "…"
-		}
-		cut = append(cut, line)
+// chooseShownLines returns the indexes of a message and of its neighbours.
+func chooseShownLines(lines []string, message []int) []int {
+	shown := errorline.ListContext(lines, message)
+	before := max(linesBeforeError, maxShownLines-len(lines[message[0]:]))
+	start := max(slices.Index(shown, message[0])-before, 0)
+	end := max(start+maxShownLines, slices.Index(shown, message[len(message)-1])+1)
+	return shown[start:min(end, len(shown))]
+}
+
+// shortenLine keeps both ends of a line. It must only get a masked one, because a part of a secret can't be masked.
+func shortenLine(line string) string {
+	const gap = " … "
+	if len(line) <= maxShownBytes {
+		return line
 	}
-	return cut
+	half := (maxShownBytes - len(gap)) / 2
+	return strings.ToValidUTF8(line[:half]+gap+line[len(line)-half:], "")
 }
 
 func findLastLine(lines []string) string {
@@ -74,12 +92,16 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr erro
 		return excerpt{}, nil
 	}
 	source := podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}
-	lines, err := f.Logs.Tail(ctx, source, t.Previous, podlog.Limit{Lines: maxSearchedLines, Bytes: maxSearchedBytes})
+	limit := podlog.Limit{Lines: maxSearchedLines, Bytes: maxSearchedBytes, Since: t.FailingSince}
+	lines, err := f.Logs.Tail(ctx, source, t.Previous, limit)
 	if err != nil {
 		if unlockErr != nil {
 			err = unlockErr
 		}
 		return excerpt{}, []string{podlog.DescribeError(err)}
+	}
+	if len(lines) == 0 && !t.FailingSince.IsZero() {
+		return excerpt{}, []string{"the log has no line since " + t.FailingSince.UTC().Format(time.RFC3339)}
 	}
 	return newExcerpt(t, lines), nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -27,10 +28,12 @@ const (
 type tailedLog struct {
 	lines    []string
 	requests []int64
+	since    time.Time
 }
 
 func (l *tailedLog) OpenLog(_ context.Context, _, _, _ string, o cluster.LogOptions) (io.ReadCloser, error) {
 	l.requests = append(l.requests, o.Tail)
+	l.since = o.Since
 	var text strings.Builder
 	for _, line := range l.lines[max(len(l.lines)-int(o.Tail), 0):] {
 		text.WriteString("2026-01-01T00:00:00Z " + line + "\n")
@@ -57,7 +60,7 @@ func TestErrorAboveALongStackIsShownWithItsNeighbours(t *testing.T) {
 	c := explainLog(t, exitedState, &tailedLog{lines: lines})
 	assert.Equal(t, "container c: exit code 1: Error: <hidden> is refused", c.Summary[0])
 	assert.Equal(t, []string{"log p/c: b", "log p/c: c", "log p/c: login <hidden>", "log p/c: Error: <hidden> is refused"}, c.Log[:4])
-	assert.Len(t, c.Log, 10)
+	assert.Equal(t, []string{"log p/c: " + frameLine, "log p/c: " + frameLine}, c.Log[4:])
 	assert.NotContains(t, fmt.Sprint(c.Brief, c.Details, c.Summary), "Kq7v")
 }
 
@@ -84,12 +87,46 @@ func TestLargeLogIsReadAgainWithFewerLines(t *testing.T) {
 	c := explainLog(t, exitedState, log)
 	assert.Equal(t, []int64{200, 50}, log.requests)
 	assert.Equal(t, "log p/c: Error: full", c.LogQuote)
-	assert.Less(t, len(c.Log[0]), 4200)
+	assert.Less(t, len(c.Log[0]), 520)
 }
 
-func TestLongLineIsMaskedBeforeItIsCut(t *testing.T) {
-	c := explainLog(t, exitedState, &tailedLog{lines: []string{strings.Repeat("x", maxShownBytes-6) + "Kq7vXw2LpR9s"}})
-	assert.True(t, strings.HasSuffix(c.LogQuote, "x<hidde…"), c.LogQuote)
+func TestLongLineIsMaskedBeforeItsMiddleIsCut(t *testing.T) {
+	line := strings.Repeat("x", 242) + "Kq7vXw2LpR9s" + strings.Repeat("ü", 4000) + " the end"
+	c := explainLog(t, exitedState, &tailedLog{lines: []string{line}})
+	assert.Regexp(t, "^log p/c: x{242}<hidd … ü{119} the end$", c.LogQuote)
+}
+
+func TestQuoteHasAllLinesOfTheMessage(t *testing.T) {
+	c := explainLog(t, exitedState, &tailedLog{lines: []string{"start", "ValidationError: 1 error", "mail_sender", "  has no value"}})
+	const want = "ValidationError: 1 error | mail_sender | has no value"
+	assert.Equal(t, "log p/c: "+want, c.LogQuote)
+	assert.Equal(t, []string{"container c: exit code 1: " + want, "other lines in the log of Pod p:", "  start"}, c.Summary)
+}
+
+func TestLogOfAPodThatWasReadyIsSearchedSinceItsProbeFails(t *testing.T) {
+	const running = "state: {running: {}}"
+	for name, c := range map[string]struct{ unready, state, want string }{
+		"was ready":   {"01:00:00", running, "00:59:30"},
+		"never ready": {"00:00:00", running, "00:00:00"},
+		"crashed":     {"01:00:00", exitedState, "00:00:00"},
+		"restarted":   {"01:00:00", running + ", restartCount: 1, lastState: {terminated: {exitCode: 1}}", "00:00:00"},
+	} {
+		client := &stub.Reader{Objects: fixture.Objects(t, `
+apiVersion: v1
+kind: Pod
+metadata: {name: p, uid: p}
+spec: {containers: [{name: c, readinessProbe: {periodSeconds: 5, failureThreshold: 4}}]}
+status:
+  startTime: "2026-01-01T00:00:00Z"
+  conditions: [{type: Ready, status: "False", reason: ContainersNotReady, lastTransitionTime: "2026-01-01T`+c.unready+`Z"}]
+  containerStatuses: [{name: c, `+c.state+`}]`)}
+		log := &tailedLog{}
+		f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(log, mask.Default()), ShowsLogs: true}
+		found := f.Find(t.Context(), client.Objects[0].Unstructured(), "")
+		assert.Len(t, log.requests, 1, name)
+		assert.Equal(t, c.want, log.since.UTC().Format(time.TimeOnly), name)
+		assert.Equal(t, name == "was ready", slices.Contains(found.Brief, "the log has no line since 2026-01-01T00:59:30Z"), name)
+	}
 }
 
 func TestProbesOfTheStartAreNotListedForALaterRestart(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // summarizePod returns the Summary for a Pod. trouble is its first line. The quote of the log completes that line if
@@ -21,15 +20,11 @@ func summarizePod(t readiness.Trouble, trouble string, remarks []string, log exc
 		out = append(out, "log: "+log.quote)
 	}
 	out = append(out, remarks...)
-	others := slice.Reject(log.lines, func(line string) bool {
-		text := strings.TrimSpace(line)
-		return text == "" || text == log.quote
-	})
-	if len(others) == 0 {
+	if len(log.others) == 0 {
 		return append(out, "in Pod "+t.Pod.GetName())
 	}
 	out = append(out, "other lines in the log of Pod "+t.Pod.GetName()+":")
-	for _, line := range others {
+	for _, line := range log.others {
 		out = append(out, "  "+line)
 	}
 	return out

@@ -1,12 +1,13 @@
-// Package errorline finds the line of a log that names the program's error.
+// Package errorline finds the lines of a log that state the program's error.
 //
 // # Flow
 //
 //	lines ─► entries, each with its stack (entries.go) ─► a severity for each (severity.go) ─► one line (find.go)
+//	      ─► the rest of its message, and the lines around it (message.go, frames.go)
 //
 // # Invariants
 //
-//   - The result is the index of a line. The package changes no text, so a masked log stays masked.
+//   - The results are indexes of lines. The package changes no text, so a masked log stays masked.
 //   - A later error beats an earlier one, unless it is weaker and follows at once, or only reports the program's end.
 //
 // The logs in testdata are from programs that really crashed. Their right lines are model-labelled.

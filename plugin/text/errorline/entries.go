@@ -2,6 +2,7 @@ package errorline
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -16,13 +17,17 @@ const (
 var (
 	colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
 	// frame matches a line in a stack of Node.js, Java, .NET, Ruby, Go or PHP, or of native code.
-	frame = regexp.MustCompile(`^\s+(at \S|from \S+:\d+)|^goroutine \d+ |^\t\S+\.go:\d+|^#\d+ |^ ?\d+: 0x`)
+	frame = regexp.MustCompile(`^\s+(at \S|from \S+:\d+)|^goroutine \d+ |^\t\S+\.go:\d+|^#\d+ |^ ?\d+: 0x|^\s+\.\.\. \d+ (more|common)`)
 	// detail matches other lines that belong to the line before them.
 	detail = regexp.MustCompile(`^(\s|$|[\]}]$|\[signal |(?i:\W*(native )?stack ?trace\W*$)|Emitted 'error' event)|\b(DETAIL|HINT|CONTEXT|STATEMENT): `)
 	// sourceMark matches the line after a quote of source code, and after the name of a function in a stack of Go.
 	sourceMark = regexp.MustCompile(`^\s*[~^]+$|^\t\S+\.go:\d+`)
 	// innerError matches the error that has led to the one before it.
 	innerError = regexp.MustCompile(`^Caused by: |^\s+(\[cause\]:|--->) `)
+	// indentedException matches an exception that a logger prints below a heading.
+	indentedException = regexp.MustCompile(`^\s+[\w.]+(Error|Exception)( \(\w+\))?: `)
+	// timestamp matches a date, a time of day, and a field with the seconds since 1970.
+	timestamp = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[T ]?|\d\d:\d\d:\d\d([.,]\d+)?|\b(ts|time|timestamp)"?[=:] ?\d{10}[\d.]*`)
 	// announcement matches a line whose error is in the next entry.
 	announcement = regexp.MustCompile(`Traceback \(most recent call last\):$|panicked at \S+:$`)
 	// crashFooter matches the line with which Node.js ends an uncaught error.
@@ -36,6 +41,8 @@ type entry struct {
 	text     string
 	severity severity
 	hasStack bool
+	// awaitsFrames is set for an inner error until its first frame. Its message may have any length.
+	awaitsFrames bool
 }
 
 // splitEntries drops the lines before the first entry. They are the rest of a stack.
@@ -46,7 +53,10 @@ func splitEntries(lines []string) (all []entry) {
 		next := entry{index: i, text: line, severity: rateLine(line)}
 		switch {
 		case innerError.MatchString(line):
+			next.awaitsFrames = !isIndented(line)
 			all = addInnerError(all, next)
+		case indentedException.MatchString(line):
+			replaceHeading(all, next)
 		case frame.MatchString(line):
 			all = addStack(all, failure)
 		case crashFooter.MatchString(line):
@@ -78,6 +88,18 @@ func addInnerError(all []entry, inner entry) []entry {
 	return append(all[:last], inner)
 }
 
+// replaceHeading makes an exception the most telling line of the last entry, unless that entry has one.
+func replaceHeading(all []entry, below entry) {
+	if len(all) == 0 {
+		return
+	}
+	last := &all[len(all)-1]
+	if !last.hasStack && !exception.MatchString(last.text) {
+		last.index = below.index
+		last.text = below.text
+	}
+}
+
 // addStack raises the entry that a stack belongs to. The entries after it were further lines of its message.
 func addStack(all []entry, atLeast severity) []entry {
 	if len(all) == 0 {
@@ -85,11 +107,20 @@ func addStack(all []entry, atLeast severity) []entry {
 	}
 	i := findStackOwner(all)
 	all[i].hasStack = true
+	all[i].awaitsFrames = false
 	all[i].severity = max(all[i].severity, atLeast)
 	return all[:i+1]
 }
 
 func findStackOwner(all []entry) int {
+	for i, e := range slices.Backward(all) {
+		if e.awaitsFrames {
+			return i
+		}
+		if e.hasStack || timestamp.MatchString(e.text) {
+			break
+		}
+	}
 	last := len(all) - 1
 	for i := last; i >= max(last-maxMessageLines, 0); i-- {
 		e := all[i]

@@ -114,5 +114,8 @@ func FuzzFind(f *testing.F) {
 			return
 		}
 		require.NotEmpty(t, strings.TrimSpace(lines[i]))
+		message := FindMessage(lines, hasEnded)
+		require.Equal(t, i, message[0])
+		require.Subset(t, ListContext(lines, message), message)
 	})
 }
