@@ -116,13 +116,14 @@ func listCauses(objects []apply.ObjectResult) string {
 	return text.String()
 }
 
-// describeSkippedDeletions returns a sentence if the plan had deletions, and none of them was started.
+// describeSkippedDeletions returns a sentence if the plan had deletions, and none of them was started. It says
+// nothing about other deletions, because a hook or the undo of --atomic may have some.
 func describeSkippedDeletions(result apply.Result) string {
 	text := ""
 	for _, o := range result.Objects {
 		switch {
 		case o.Op == plan.OpDelete && o.Outcome == apply.OutcomeSkipped && !o.IsRestored:
-			text = ". Nothing was deleted"
+			text = ". The planned deletions were skipped"
 		case o.Op == plan.OpDelete, o.Op == plan.OpReplace && o.Outcome != apply.OutcomeSkipped:
 			return ""
 		}
