@@ -74,7 +74,7 @@ func (p *Printer) Table(t *Table) {
 const minWrappedColumn = 30
 
 // fitTable wraps the last column. If there is no room for that, the columns at the end move below
-// their rows. The first line is the header.
+// their rows. A last column alone only moves in the rows where it is too long. The first line is the header.
 func (p *Printer) fitTable(lines [][]Cell, widths []int) {
 	kept := 0
 	start := 0
@@ -83,6 +83,7 @@ func (p *Printer) fitTable(lines [][]Cell, widths []int) {
 		start += widths[kept] + Gap
 	}
 	wrapsLast := kept == len(widths)-1 && columns-start >= minWrappedColumn
+	hasRoomForTitle := kept == len(widths)-1 && start+len(lines[0][kept].Text) <= columns
 	for n, cells := range lines {
 		if wrapsLast {
 			last := cells[kept]
@@ -92,6 +93,11 @@ func (p *Printer) fitTable(lines [][]Cell, widths []int) {
 				p.Line(tableLine(cells, widths))
 				clear(cells)
 			}
+			continue
+		}
+		whole := tableLine(cells, widths)
+		if hasRoomForTitle && ansi.StringWidth(whole) <= columns {
+			p.Line(whole)
 			continue
 		}
 		p.Line(tableLine(cells[:kept], widths))

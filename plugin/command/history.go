@@ -44,8 +44,8 @@ func newHistory(env *cli.Env) *cobra.Command {
 		GroupID: groupLook,
 		Short:   "List the revisions of manifests, or show the changes of one",
 		Long: `Lists the revisions of the file's manifests, or of all records if there is no file. Each
-run that changes objects stores a revision, also if it fails. Several manifests form one
-timeline of runs, with the images that each run changed.
+run that changes objects stores a revision, also if it fails. A row has the images that
+its run changed. Several manifests form one timeline of runs.
 
 --revision shows who ran a revision and what it changed, in the views of diff. Secret values
 stay masked, because revisions have only their hashes. The command builds and writes nothing.`,
@@ -178,10 +178,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 		env.Note("No revisions in context %q. `%s apply` stores one.", set.Client.Context().Context, env.Name)
 	}
 	result := record.NewHistory(list)
-	text := func(p printers.Options) error { return result.Print(p, len(o.source.Manifests) == 1) }
-	if slices.ContainsFunc(list, func(r record.Revision) bool { return r.Manifest != list[0].Manifest }) {
-		text = func(p printers.Options) error { return printTimeline(p, histories) }
-	}
+	text := func(p printers.Options) error { return printHistories(p, set, histories, len(o.source.Manifests) == 1) }
 	return errors.Join(env.PrintResult(o.view.Output, result, text), err)
 }
 

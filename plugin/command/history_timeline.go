@@ -9,19 +9,22 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
-// printTimeline prints the revisions of several manifests by run, the newest first.
-func printTimeline(p printers.Options, histories []*history.History) error {
+// printHistories prints the newest revision first. It groups the revisions of several manifests by run.
+func printHistories(p printers.Options, set *inspect.Set, histories []*history.History, isNamed bool) error {
 	var changes []record.Change
 	for _, h := range histories {
 		for _, r := range slices.Backward(h.Revisions) {
-			images, err := inspect.ListChangedImages(h, r.Number)
+			images, err := set.ListChangedImages(h, r.Number)
 			if err != nil {
 				return err
 			}
 			changes = append(changes, record.Change{Revision: record.Revision{Manifest: h.Manifest, Revision: r}, Images: images})
 		}
 	}
-	return record.PrintTimeline(p, groupByRun(changes))
+	if slices.ContainsFunc(changes, func(c record.Change) bool { return c.Manifest != changes[0].Manifest }) {
+		return record.PrintTimeline(p, groupByRun(changes))
+	}
+	return record.PrintRevisions(p, changes, isNamed)
 }
 
 // groupByRun returns the newest run first. A run has at most one revision of each manifest.

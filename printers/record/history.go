@@ -46,73 +46,6 @@ func NewHistory(revisions []Revision) *History {
 	return &History{APIVersion: plan.APIVersion, Kind: HistoryKind, Revisions: printers.OrEmpty(revisions)}
 }
 
-// historyColumn is a column of the table. An optional one is omitted if it is empty in all rows.
-type historyColumn struct {
-	title      string
-	isOptional bool
-	text       func(Revision) string
-}
-
-func historyColumns(o printers.Options, hasOneManifest bool) []historyColumn {
-	qualifier := "ENVIRONMENT"
-	if o.IsOfHelm {
-		qualifier = "STORED IN"
-	}
-	columns := []historyColumn{
-		{strings.ToUpper(o.NameUnit()), false, func(r Revision) string { return r.Manifest }},
-		{"REVISION", false, func(r Revision) string { return strconv.Itoa(r.Number) }},
-		{"APPLIED", false, func(r Revision) string { return formatAge(r.Time, o.Now) }},
-		{"BY", false, func(r Revision) string { return r.User }},
-		{"RESULT", false, func(r Revision) string { return string(r.Result) }},
-		{"STATUS", true, func(r Revision) string { return r.HelmStatus }},
-		{qualifier, true, func(r Revision) string { return r.Environment }},
-		{"COMMIT", false, func(r Revision) string { return formatCommit(r.Commit, r.Uncommitted, "+") }},
-		{"CHART", true, Revision.summarizeCharts},
-		{"CHANGES", false, Revision.summarizeChanges},
-		{"MESSAGE", false, func(r Revision) string { return joinTexts(": ", r.describeOperation(), r.Message) }},
-	}
-	if hasOneManifest {
-		return columns[1:]
-	}
-	return columns
-}
-
-// Print prints a table. It names the manifests unless the user has named the only one.
-func (h *History) Print(o printers.Options, isNamed bool) error {
-	p := newPrinter(o)
-	if len(h.Revisions) == 0 {
-		return nil
-	}
-	columns := slices.DeleteFunc(historyColumns(o, isNamed), func(c historyColumn) bool {
-		hasText := func(r Revision) bool { return c.text(r) != "" }
-		return c.isOptional && !slices.ContainsFunc(h.Revisions, hasText)
-	})
-	table := &printers.Table{}
-	for _, c := range columns {
-		table.Header = append(table.Header, c.title)
-	}
-	for _, r := range h.Revisions {
-		cells := make([]printers.Cell, len(columns))
-		for i, c := range columns {
-			cells[i].Text = c.text(r)
-			if c.title == "RESULT" {
-				cells[i].Color = p.resultColor(r.Result)
-			}
-		}
-		table.Add(cells...)
-	}
-	p.Table(table)
-	if slices.ContainsFunc(h.Revisions, func(r Revision) bool { return r.Uncommitted }) {
-		p.explainUncommitted()
-	}
-	return p.Flush()
-}
-
-func (p *printer) explainUncommitted() {
-	p.Line()
-	p.Line(printers.Paint(p.Paint.Comment, "A + after a commit marks uncommitted changes."))
-}
-
 func (p *printer) resultColor(result history.Result) *color.Color {
 	switch result {
 	case history.Done:
@@ -156,10 +89,14 @@ func (r Revision) summarizeCharts() string {
 	if len(r.Charts) > 1 {
 		return fmt.Sprintf("%d charts", len(r.Charts))
 	}
+	return strings.Join(r.listCharts(), "")
+}
+
+func (r Revision) listCharts() (names []string) {
 	for _, c := range r.Charts {
-		return joinTexts("-", c.Name, c.Version)
+		names = append(names, joinTexts("-", c.Name, c.Version))
 	}
-	return ""
+	return names
 }
 
 func (r Revision) summarizeChanges() string {

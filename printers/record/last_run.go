@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -20,9 +21,17 @@ func (p *printer) lastRun(r *facts.LastRun) {
 	if r.Revision > 0 {
 		revision = fmt.Sprintf("revision %d", r.Revision)
 	}
-	facts := joinTexts(", ", revision, joinTexts(" ", formatTime(r.Time), withPrefix("by ", r.User)), withPrefix("commit ", formatCommit(r.Commit, r.Uncommitted, uncommittedMark)))
+	facts := joinTexts(", ", revision, joinTexts(" ", formatTime(r.Time), withPrefix("by ", r.User)), withPrefix("commit ", formatLiveCommit(r, uncommittedMark)))
 	p.Text("  Last run: ", printers.Paint(p.resultColor(r.Result), printers.CleanCell(cmp.Or(r.Operation, "apply")+" "+result)), ", ", printers.CleanCell(facts))
 	if r.Next != "" {
 		p.Text("  Its changes: ", printers.CleanCell(r.Next))
 	}
+}
+
+// formatLiveCommit is empty after --atomic. The objects then come from an earlier run, which the record doesn't describe.
+func formatLiveCommit(r *facts.LastRun, mark string) string {
+	if r.Result == history.RolledBack {
+		return ""
+	}
+	return formatCommit(r.Commit, r.Uncommitted, mark)
 }

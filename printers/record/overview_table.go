@@ -109,7 +109,7 @@ func (p *printer) runCells(m facts.ManifestStatus) []printers.Cell {
 	return []printers.Cell{
 		{Text: joinTexts(" ", number, result), Color: p.resultColor(r.Result)},
 		{Text: joinTexts(" by ", formatAge(r.Time, p.Options.Now), r.User)},
-		{Text: formatCommit(r.Commit, r.Uncommitted, "+")},
+		{Text: formatLiveCommit(r, "+")},
 	}
 }
 
