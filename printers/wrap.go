@@ -2,9 +2,12 @@ package printers
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Wrap breaks the lines of an escaped text between words. The text may have colours. The rest of a
@@ -55,12 +58,9 @@ type Span struct{ From, To int }
 // indentation. The blanks at a break belong to no line. A URL, an absolute path and a command stay
 // whole even if they are too long, so that the user can copy them.
 func FindLines(text string, columns, indent int) []Span {
-	label := nextLabel.FindString(text)
-	if label != "" {
-		length, isWhole := measureWord(text[len(label):])
-		if isWhole && len(label)+length == len(text) {
-			return []Span{{0, len(text)}}
-		}
+	commands := shell.FindCommands(text)
+	if slices.Contains(commands, shell.Span{From: len(nextLabel.FindString(text)), To: len(text)}) {
+		return []Span{{0, len(text)}}
 	}
 	var out []Span
 	line := Span{}
@@ -73,7 +73,7 @@ func FindLines(text string, columns, indent int) []Span {
 	}
 	for at := 0; strings.TrimLeft(text[at:], " ") != ""; at = line.To {
 		from := len(text) - len(strings.TrimLeft(text[at:], " "))
-		length, isWhole := measureWord(text[from:])
+		length, isWhole := measureWord(text, from, commands)
 		if line.To > line.From && !fits(from+length) {
 			next(from)
 		}
@@ -95,36 +95,20 @@ var (
 	word = regexp.MustCompile(`^(?:\(?\d+ (?:to )?[a-z]|[A-Z][\w.-]* [a-z0-9-]+/)?[^ ]*`)
 	// address matches a URL or an absolute path.
 	address = regexp.MustCompile(`^[("']?(?:[a-z+]+://|/[\w.-]+/)`)
-	// commandStart doesn't match a sentence about a program, such as "kubectl owns the field".
-	commandStart = regexp.MustCompile("^[(`\"']?(?:kubectl-tazuna|(?:kubectl|helm|git) (?:-\\S+|tazuna|annotate|apply|auth|config|create|delete|" +
-		"dependency|describe|edit|events|exec|fetch|get|krew|label|logs|patch|registry|repo|rollout|scale|uninstall))\\b")
-	argument = regexp.MustCompile(`^ (?:'[^']*'|"[^"]*"|[^ ])+`)
-	// nextLabel stays on the line of its command. The name after a nameFlag may look like prose.
+	// nextLabel stays on the line of its command.
 	nextLabel = regexp.MustCompile(`^(?:Next|Logs|Status): `)
-	nameFlag  = regexp.MustCompile(` (?:-[cen]|--manifest|--context|--as|--record-namespace|tazuna (?:rollback|history|destroy|state drift|state unlock))$`)
-	// prose matches the word with which a sentence continues after a command.
-	prose = regexp.MustCompile(`^ (?:\(|(?:a|and|first|for|if|in|is|it|lists|or|shows|that|the|them|then|to|when|which|with|without)[,.;:]?(?: |$))`)
 )
 
-// measureWord returns the length of the first word, or of the command that starts with it.
-func measureWord(text string) (length int, isWhole bool) {
-	if !commandStart.MatchString(text) {
-		return len(word.FindString(text)), address.MatchString(text)
-	}
-	length = len(word.FindString(text))
-	for !endsClause(text[:length]) && (nameFlag.MatchString(text[:length]) || !prose.MatchString(text[length:])) {
-		next := argument.FindString(text[length:])
-		if next == "" {
-			break
+// measureWord returns the length of the word at a position, or of the command that starts in this word.
+func measureWord(text string, from int, commands []shell.Span) (length int, isWhole bool) {
+	length = len(word.FindString(text[from:]))
+	for _, command := range commands {
+		if command.From >= from && command.From < from+length {
+			punctuation, _, _ := strings.Cut(text[command.To:], " ")
+			return command.To + len(punctuation) - from, true
 		}
-		length += len(next)
 	}
-	return length, true
-}
-
-// endsClause doesn't take the directory "." for a full stop.
-func endsClause(text string) bool {
-	return strings.ContainsAny(text[len(text)-1:], ",;:.`") && !strings.HasSuffix(text, " .")
+	return length, address.MatchString(text[from:])
 }
 
 // BreakAt returns the number of bytes for a line of a value, in which every blank counts.

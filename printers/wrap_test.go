@@ -20,8 +20,9 @@ func TestWrapBreaksBetweenWords(t *testing.T) {
 		"URL":         {"see https://example.com/a/long/page.md now", "see|  https://example.com/a/long/page.md|  now"},
 		"path":        {"open /home/user/shop/tazuna.yaml: denied", "open|  /home/user/shop/tazuna.yaml:|  denied"},
 		"command":     {"use: kubectl tazuna state unlock shop; then wait", "use:|  kubectl tazuna state unlock shop;|  then wait"},
-		"in prose":    {"run kubectl tazuna apply -f . --prune to delete it", "run|  kubectl tazuna apply -f . --prune|  to delete it"},
-		"quoted":      {`kubectl patch a/b -p '{"a": 1, "b": 2}' first`, `kubectl patch a/b -p '{"a": 1, "b": 2}'|  first`},
+		"in prose":    {"run `kubectl tazuna apply -f . --prune` to delete it", "run|  `kubectl tazuna apply -f . --prune`|  to delete it"},
+		"quoted":      {`kubectl patch a/b -p '{"a": 1, "b": 2}'. Wait`, `kubectl patch a/b -p '{"a": 1, "b": 2}'.|  Wait`},
+		"prose names": {"run: helm rollback first 1 -n in --kube-context it", "run:|  helm rollback first 1 -n in --kube-context it"},
 		"not command": {"kubectl owns three fields of this", "kubectl owns three|  fields of this"},
 		"colours":     {"one \x1b[31mtwo three four five\x1b[0m", "one \x1b[31mtwo three four\x1b[0m|  \x1b[31mfive\x1b[0m"},
 	} {

@@ -115,7 +115,7 @@ type explanation struct {
 	hasLog  bool
 	// differences may be nil.
 	differences *facts.Differences
-	restart     string
+	restart     []string
 }
 
 // buildNodes inverts the edges of the graph: each node gets its dependants.

@@ -37,7 +37,7 @@ type ObjectResult struct {
 	// Unready is set if the object was written, or unchanged, and then didn't become ready.
 	Unready bool `json:"unready,omitempty"`
 	// Restart is that of wait.Report.
-	Restart string `json:"-"`
+	Restart []string `json:"-"`
 	// IsUndone is set if another user has overwritten the run's change of the Pod template.
 	IsUndone bool `json:"-"`
 	// IsRestored is set for a skipped object that the run had changed or deleted for a moment.

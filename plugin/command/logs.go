@@ -142,7 +142,7 @@ func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.
 		o.selection.Object == "" &&
 		env.Loader().TypedNamespace == ""
 	if len(set.Records) > 1 && selectsNothing {
-		return fmt.Errorf("the cluster has several manifests: name one. `%s` lists them", o.from.SuggestStatus(env.Name))
+		return fmt.Errorf("the cluster has several manifests: name one. `%s` lists them", o.from.SuggestStatus(set.Commands()))
 	}
 	leftOut := set.CountLeftOut(ctx)
 	if leftOut > 0 {
@@ -184,8 +184,8 @@ func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspec
 			return nil, err
 		}
 		if !rec.Exists && o.from == "" && o.source.Names(at.Manifest) {
-			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s%s",
-				at, env.Name, at.Manifest, set.SuggestHelm(ctx, at.Manifest))
+			return nil, fmt.Errorf("manifest %s has no record. `%s` shows the recorded manifests. For a Pod, use pod/%s%s",
+				at, set.Commands().Plugin("state", "list"), at.Manifest, set.SuggestHelm(ctx, at.Manifest))
 		}
 		entries = append(entries, rec.Entries...)
 	}

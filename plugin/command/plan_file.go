@@ -14,13 +14,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // listFlagsToSave returns the flags for a saved plan that the user has set, without the secrets in URLs.
@@ -46,14 +44,13 @@ func describeSavedPlan(env *cli.Env, planned *run.Planned, path string) string {
 	if obstacle != "" {
 		return fmt.Sprintf("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
 	}
-	command := shell.NewCommand(env.Name, "apply", "--plan", path)
-	command = append(command, env.Host().ClusterFlags(host.Defaults{})...)
+	command := []string{"apply", "--plan", path}
 	advice := "run"
 	for _, v := range planned.ListUnsavedValues() {
 		command = append(command, "--"+v.Flag, v.Key+"=VALUE")
 		advice = "fill in the same values, and run"
 	}
-	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, command)
+	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, env.Commands().Plugin(command...))
 }
 
 // readPlan reads a saved plan and sets the flags with which it was created.

@@ -209,7 +209,7 @@ func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, 
 	if !strings.Contains(o.object, "/") {
 		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
-	overview := o.records.From.SuggestStatus(env.Name)
+	overview := o.records.From.SuggestStatus(set.Commands())
 	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
 	if o.records.From == "" { // the argument may be RELEASE/NAMESPACE
 		release, _, _ := strings.Cut(o.object, "/")

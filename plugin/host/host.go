@@ -28,11 +28,10 @@ type Host struct {
 	// Masker returns the masker of the run, with these values. show turns it off.
 	Masker func(show bool) mask.Masker
 	Clock  clock.WithTicker
-	// Version is the version of this program. Program is its name on the command line, for commands
-	// in messages.
-	Version, Program string
-	// ClusterFlags returns the flags that select the cluster, for commands in messages.
-	ClusterFlags func(Defaults) shell.Command
+	// Version is the version of this program.
+	Version string
+	// Commands returns the builder for the commands in messages.
+	Commands func(Defaults) shell.Builder
 	// Getenv and LookupEnv read the environment.
 	Getenv    func(string) string
 	LookupEnv func(string) (string, bool)

@@ -156,7 +156,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 			advice.Step = names[2]
 		}
 	}
-	o.Next = cmp.Or(advice.Next, o.Command.String())
+	o.Next = cmp.Or(advice.Next, o.Command)
 	rest := "done"
 	for _, name := range names {
 		step := readiness.Step{Name: name, State: rest}

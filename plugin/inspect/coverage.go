@@ -20,8 +20,8 @@ func (r *Set) CheckNamed(ctx context.Context) []error {
 			missing = append(missing, fmt.Errorf("manifest %s has no record in namespace %s: check -n, or omit it%s",
 				name, r.namespace, r.SuggestHelm(ctx, name)))
 		case r.unrecorded.HasAny(selected...):
-			missing = append(missing, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests%s",
-				name, r.Loader.Program, r.SuggestHelm(ctx, name)))
+			missing = append(missing, fmt.Errorf("manifest %s has no record. `%s` shows the recorded manifests%s",
+				name, r.Commands().Plugin("state", "list"), r.SuggestHelm(ctx, name)))
 		}
 	}
 	return missing
@@ -60,5 +60,5 @@ func (r *Set) DescribeEmpty(ctx context.Context) string {
 	case len(r.Records) > 0: // the cluster may have records of other projects
 		return fmt.Sprintf("No records of these manifests in context %q.", name)
 	}
-	return fmt.Sprintf("No records in context %q. `%s apply` creates one%s.", name, r.Loader.Program, r.SuggestHelm(ctx))
+	return fmt.Sprintf("No records in context %q. `%s` creates one%s.", name, r.Commands().Plugin("apply"), r.SuggestHelm(ctx))
 }

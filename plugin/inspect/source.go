@@ -85,8 +85,8 @@ func (s *ownRecords) readWithHasher(ctx context.Context, at state.Address, hashe
 	h, err := history.Read(ctx, s.Store.At(rec.Home), rec, hasher)
 	switch {
 	case apierrors.IsForbidden(err):
-		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it",
-			err, manual.RBAC, s.Loader.Program)
+		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s` shows the last run without it",
+			err, manual.RBAC, s.Commands().Plugin("state", "list"))
 	case errors.Is(err, history.ErrDamaged):
 		err = fmt.Errorf("%w\nthe next apply that changes an object starts a new history", err)
 	}

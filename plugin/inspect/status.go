@@ -103,11 +103,7 @@ func (r *Set) judge(
 	r.histories = historyCache{} // a watch must see new runs
 	for i, m := range out {
 		t := r.Target(m.Record.Address())
-		commands := cause.Commands{
-			Plugin:    r.Loader.Program,
-			Flags:     r.Loader.ClusterFlags(r.Loaded.Defaults()).Suffix(),
-			ForObject: t.ObjectCommand,
-		}
+		commands := cause.Commands{Builder: r.Commands(), ForObject: t.ObjectCommand}
 		for _, o := range listObjects(m) {
 			o.Command = t.ObjectCommand("status", o.Kind, o.Namespace, o.Name)
 			explainObject(o, r.causes[o.Key], commands, m.Remedies)

@@ -11,7 +11,8 @@
 // # Invariants
 //
 //   - If a value can't be parsed, it is masked completely.
-//   - A guess doesn't hide an image. It doesn't hash a value that a record has in plain text.
+//   - A guess doesn't hide an image, or a name in a command that the run has spelled.
+//     It doesn't hash a value that a record has in plain text.
 //   - Only one walk applies the rules. Marks, keyed hashes and scrubbed texts all use it.
 //   - Scrubbing hides complete secrets, or values that the form of a message reveals as
 //     quotes. It never reacts to a part of a secret, because an attacker could then

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Masker hides secret values before an object is printed, logged or added to an error.
@@ -16,6 +17,8 @@ type Masker struct {
 	Rules []Rule
 	// Secrets are values that are hidden wherever they occur.
 	Secrets *Secrets
+	// Commands are those that the run has spelled. Scrub hides no guess in them. It may be nil.
+	Commands *shell.Commands
 	// Show disables masking. It must only be set if the user requests it.
 	Show bool
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Scrub hides the values of bodies that Default masks. See [Masker.Scrub].
@@ -32,7 +33,7 @@ func (m Masker) Scrub(text string, bodies ...map[string]any) string {
 	if m.Show {
 		return text
 	}
-	return hideLogins(m.With(bodies...).Secrets.hideInMessage(text))
+	return hideLogins(m.With(bodies...).Secrets.hideInMessage(text, m.Commands))
 }
 
 // Scrubber returns a function that does the same as Scrub for many texts.
@@ -86,13 +87,14 @@ func (s *Secrets) hideIn(text string) string {
 	return replaceHidden(s.findHidden(text))
 }
 
-// hideInMessage is like hideIn, but keeps the names of known objects.
-func (s *Secrets) hideInMessage(text string) string {
+// hideInMessage is like hideIn, but keeps the names of known objects, and the commands.
+func (s *Secrets) hideInMessage(text string, commands *shell.Commands) string {
 	if s == nil || text == "" {
 		return text
 	}
 	text, hidden := s.findHidden(text)
 	s.keepObjectNames(text, hidden)
+	s.keepCommands(text, hidden, commands)
 	return replaceHidden(text, hidden)
 }
 

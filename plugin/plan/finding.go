@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -235,6 +234,6 @@ func (o *Object) AddFinding(f Finding) {
 func (p *Plan) PrependFindings(earlier Findings) {
 	p.Findings = slices.Concat(earlier, p.Findings)
 	for i, f := range earlier {
-		p.Findings[i].Message = mask.Masker{Secrets: p.Secrets}.Scrub(f.Message)
+		p.Findings[i].Message = p.Masker().Scrub(f.Message)
 	}
 }

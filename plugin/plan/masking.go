@@ -33,7 +33,11 @@ func (o *Object) MaskRules(config *rules.Config) []mask.Rule {
 }
 
 // Masker returns the masker of the run, for code that only has its plan.
-func (p *Plan) Masker() mask.Masker { return newMasker(p.Secrets) }
+func (p *Plan) Masker() mask.Masker {
+	masker := newMasker(p.Secrets)
+	masker.Commands = p.Commands.Spelled
+	return masker
+}
 
 // Masker returns the masker of the run with MaskRules.
 func (o *Object) Masker(config *rules.Config) mask.Masker {

@@ -7,7 +7,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // ListOutgoing returns the workloads that have left the files, and whose Pods run while the new ones start.
@@ -19,23 +18,11 @@ func (p *Plan) ListOutgoing() []*Object {
 }
 
 // NewStopCommand returns the kubectl command that ends the Pods of a workload in the plan's cluster.
-func (p *Plan) NewStopCommand(workload object.Ref) shell.Command {
+func (p *Plan) NewStopCommand(workload object.Ref) string {
 	name := strings.ToLower(workload.Kind) + "/" + workload.Name
-	command := shell.NewCommand("kubectl scale", name, "--replicas", "0")
+	commands := p.Commands.WithContext(p.Context.Context)
 	if workload.GroupKind() == kinds.DaemonSet {
-		command = shell.NewCommand("kubectl delete", name)
+		return commands.Kubectl("delete", name, "-n", workload.Namespace)
 	}
-	return p.AddClusterFlags(command, workload.Namespace)
-}
-
-// AddClusterFlags points a kubectl command at the plan's cluster, and at a namespace unless that is empty.
-func (p *Plan) AddClusterFlags(command shell.Command, namespace string) shell.Command {
-	if namespace != "" {
-		command = append(command, "-n", namespace)
-	}
-	command = append(command, p.ClusterFlags...)
-	if p.Context.Context != "" && !slices.Contains(p.ClusterFlags, "--context") {
-		command = append(command, "--context", p.Context.Context)
-	}
-	return command
+	return commands.Kubectl("scale", name, "--replicas", "0", "-n", workload.Namespace)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // APIVersion is the version of the JSON documents that describe plans and runs.
@@ -29,9 +30,9 @@ type Plan struct {
 	Context cluster.ContextInfo
 	// IsOfHelm is set if the plan predicts a run of Helm. It is never applied.
 	IsOfHelm bool
-	// ClusterFlags select the same cluster and user in a printed command.
-	ClusterFlags []string
-	Manifests    []Manifest
+	// Commands spells commands for the same cluster and user.
+	Commands  shell.Builder
+	Manifests []Manifest
 	// Objects are in input order, with deletions last.
 	Objects []*Object
 	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.

@@ -8,17 +8,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // newInvocation returns the parts of the command line that printed commands repeat.
 func newInvocation(loader *input.Loader, l *input.Loaded) target.Invocation {
 	in := target.Invocation{
-		Program:             loader.Program,
 		NamesHome:           loader.RecordNamespace != "",
 		ReplacesDefaultFile: !input.Source{}.IsEmpty(),
 	}
-	if loader.ClusterFlags != nil {
-		in.ClusterFlags = loader.ClusterFlags(l.Defaults())
+	if loader.Commands != nil {
+		in.Commands = loader.Commands(l.Defaults())
 	}
 	i := slices.IndexFunc(l.Source.Files, canReadAgain)
 	if i >= 0 && (in.ReplacesDefaultFile || l.File.DescribesProject) {
@@ -27,8 +27,8 @@ func newInvocation(loader *input.Loader, l *input.Loaded) target.Invocation {
 	return in
 }
 
-// ClusterFlags returns the flags with which kubectl reaches the same cluster as the same user.
-func (k *Lookup) ClusterFlags() []string { return k.request.Invocation.ClusterFlags }
+// Commands returns the builder for commands that reach the same cluster as the same user.
+func (k *Lookup) Commands() shell.Builder { return k.request.Invocation.Commands }
 
 func canReadAgain(path string) bool {
 	info, err := os.Stat(path)

@@ -66,7 +66,7 @@ func (a *Adopt) plan(ctx context.Context) error {
 		takeovers = nil
 	}
 	releases.AnnounceTakeovers(c.Plan, takeovers, false)
-	releases.Set{Client: ws.conn.client}.CheckFlux(ctx, c.Plan, takeovers, true)
+	ws.newReleases(nil).CheckFlux(ctx, c.Plan, takeovers, true)
 	c.completePlan()
 	a.takeovers = takeovers
 	a.proposal = newProposal(c, a.options, "Apply these changes")

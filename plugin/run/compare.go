@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // comparison is a plan with the workspace that it was made from.
@@ -50,14 +49,14 @@ func (ws *workspace) preparePlanner(policy planner.Policy) planner.Planner {
 	return settings
 }
 
-func (conn *connection) newMoveCommand(manifest string) shell.Command {
+func (conn *connection) newMoveCommand(manifest string) string {
 	inDefaultHome := conn.targets[manifest]
 	inDefaultHome.Home = ""
 	return inDefaultHome.MoveCommand(conn.store.Home)
 }
 
 // newForgetCommand names the object by its key if KIND/NAME would select other objects, or -n another record.
-func (ws *workspace) newForgetCommand(manifest string, ref object.Ref) shell.Command {
+func (ws *workspace) newForgetCommand(manifest string, ref object.Ref) string {
 	t := ws.conn.targets[manifest]
 	name := strings.ToLower(ref.Kind) + "/" + ref.Name
 	isNamesake := func(e state.Entry) bool {
@@ -89,7 +88,7 @@ func (ws *workspace) compare(
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.ClusterFlags = ws.conn.lookup.ClusterFlags()
+	result.Plan.Commands = ws.conn.lookup.Commands()
 	wantsPruning := settings.Prune || settings.WhyUnpruned != ""
 	ws.conn.announceStrays(result.Plan, wantsPruning)
 	announceKilledRenames(result.Plan)

@@ -33,7 +33,7 @@ func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFi
 	}
 	find = func(
 		ctx context.Context, causes cause.Finder, o *plan.Object, live *unstructured.Unstructured, why cause.Cause,
-	) (*facts.Differences, string) {
+	) (*facts.Differences, []string) {
 		once.Do(copyHistories)
 		finder := difference.Finder{
 			Pods:         causes.Pods,

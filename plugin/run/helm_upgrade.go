@@ -212,7 +212,7 @@ func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Po
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.ClusterFlags = h.conn.lookup.ClusterFlags()
+	result.Plan.Commands = h.conn.lookup.Commands()
 	return &comparison{conn: h.conn, ws: h.ws, Plan: result.Plan, result: *result}, nil
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
@@ -63,7 +62,7 @@ func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 			kind = ref.GroupKind().String()
 		}
 	}
-	return c.conn.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
+	return c.conn.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name)
 }
 
 func (all targets) newFormatter(fieldManager string) rollback.Formatter {
@@ -76,10 +75,10 @@ func (c *comparison) suggestRestarts(outcome apply.Result) (commands []string) {
 	for _, o := range outcome.Objects {
 		switch {
 		case o.Outcome != apply.OutcomeFailed:
-		case o.Restart == "" || len(outcome.Gates) > 0:
+		case o.Restart == nil || len(outcome.Gates) > 0:
 			return nil
 		default:
-			commands = append(commands, o.Restart+shell.Command(c.Plan.ClusterFlags).Suffix())
+			commands = append(commands, c.Plan.Commands.Kubectl(o.Restart...))
 		}
 	}
 	return commands

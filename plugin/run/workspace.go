@@ -171,6 +171,7 @@ func (ws *workspace) newHasherForLive() mask.Hasher {
 func (ws *workspace) newReleases(results []build.Result) releases.Set {
 	return releases.Set{
 		Client:   ws.conn.client,
+		Commands: ws.conn.lookup.Commands(),
 		Results:  results,
 		Records:  ws.records,
 		Selected: ws.conn.loaded.Selected,

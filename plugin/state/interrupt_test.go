@@ -12,8 +12,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // newRunStore returns the store of a further run. It needs synctest.
@@ -24,7 +22,7 @@ func newRunStore(f *fakeCluster, user string, interrupts bool) *Store {
 	s.Rand = rand.NewChaCha8([32]byte{user[0]})
 	s.MayInterrupt = func() bool { return interrupts }
 	s.DescribeLock = func(_ context.Context, l Lock) Lock {
-		l.UnlockCommand = shell.NewCommand("state unlock", l.Manifest)
+		l.UnlockCommand = "state unlock " + l.Manifest
 		return l
 	}
 	return s

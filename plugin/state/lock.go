@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 const (
@@ -40,7 +38,7 @@ type Lock struct {
 	HolderQualifier string
 	// Store.DescribeLock sets these. Neighbour names the holder's record if it is another one.
 	Neighbour     string
-	UnlockCommand shell.Command
+	UnlockCommand string
 	// hasUnreadableLeader is set if Renewed only shows the rare renewals of a follower.
 	hasUnreadableLeader bool
 }
@@ -73,7 +71,7 @@ func (e *LockedError) Error() string {
 	text := fmt.Sprint("another run is in progress: ", e.Lock)
 	unlock := e.Lock.UnlockCommand
 	switch {
-	case len(unlock) == 0:
+	case unlock == "":
 		return text
 	case e.Lock.Neighbour != "":
 		return text + "\nthis command doesn't stop a run of another installation: wait for it with --lock-timeout"

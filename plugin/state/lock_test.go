@@ -14,8 +14,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	testingclock "k8s.io/utils/clock/testing"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // aliveFor is the time after a fast renewal in which the holder may start writes.
@@ -91,7 +89,7 @@ func TestLockText(t *testing.T) {
 	require.NoError(t, err)
 	assert.True(t, ok)
 	assert.Equal(t, `manifest "m" is locked by alice@laptop pid 7 apply since 2026-11-29T12:00:00Z`, l.String())
-	l.UnlockCommand = shell.NewCommand("kubectl tazuna state unlock")
+	l.UnlockCommand = "kubectl tazuna state unlock"
 	assert.Contains(t, (&LockedError{Lock: l}).Error(), "kubectl tazuna state unlock")
 	assert.True(t, testTime.Equal(l.Renewed))
 

@@ -37,6 +37,6 @@ func (h Home) createNamespace(ctx context.Context, client Client) error {
 	if err == nil || apierrors.IsAlreadyExists(err) {
 		return nil
 	}
-	return fmt.Errorf("records are kept in namespace %q, which does not exist and could not be created; "+
-		"create it once with: kubectl create namespace %s: %w", Namespace, Namespace, h.explain(err))
+	return fmt.Errorf("records are kept in namespace %q, which does not exist and could not be created. "+
+		"Let an administrator create it once: %w", Namespace, h.explain(err))
 }

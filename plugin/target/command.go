@@ -12,10 +12,9 @@ import (
 
 // Invocation has the parts of the user's command line that a printed command repeats.
 type Invocation struct {
-	// Program is the name of this program. It may have several words.
-	Program string
-	// ClusterFlags select the cluster and the user.
-	ClusterFlags []string
+	Commands shell.Builder
+	// isOfHelm adds --from helm.
+	isOfHelm bool
 	// NamesHome is set if the default namespace of records needs its flag too.
 	NamesHome bool
 	// File is a value of -f, or "". ReplacesDefaultFile is set if a command without it would read ./tazuna.yaml.
@@ -24,9 +23,8 @@ type Invocation struct {
 }
 
 // Command returns a command for the target, such as "state unlock". It means the same record in every context namespace.
-func (t Target) Command(verb string, arguments ...string) shell.Command {
-	command := shell.NewCommand(t.invocation.Program+" "+verb, t.Name)
-	command = append(command, arguments...)
+func (t Target) Command(verb string, arguments ...string) string {
+	command := slices.Concat(strings.Fields(verb), []string{t.Name}, arguments)
 	namespace := t.selector
 	if namespace == "" && t.mayRefuseContext(verb) {
 		namespace = t.Namespace
@@ -37,15 +35,17 @@ func (t Target) Command(verb string, arguments ...string) shell.Command {
 	if t.invocation.needsFile(verb) {
 		command = append(command, "--filename", t.invocation.File)
 	}
-	command = append(command, t.invocation.ClusterFlags...)
+	if t.invocation.isOfHelm {
+		command = append(command, "--from", "helm")
+	}
 	if t.Home != "" || t.invocation.NamesHome {
 		command = append(command, "--record-namespace", t.Home.String())
 	}
-	return command
+	return t.invocation.Commands.Plugin(command...)
 }
 
 // ObjectCommand returns a command for one object of the target. Its -n is the namespace of the object.
-func (t Target) ObjectCommand(verb, kind, namespace, name string, flags ...string) shell.Command {
+func (t Target) ObjectCommand(verb, kind, namespace, name string, flags ...string) string {
 	arguments := []string{strings.ToLower(kind) + "/" + name}
 	if namespace != "" {
 		arguments = append(arguments, "-n", namespace)
@@ -55,14 +55,14 @@ func (t Target) ObjectCommand(verb, kind, namespace, name string, flags ...strin
 }
 
 // ManifestCommand returns a command for all records of the target's manifest.
-func (t Target) ManifestCommand(verb string) shell.Command {
+func (t Target) ManifestCommand(verb string) string {
 	t.Name = t.Manifest
 	t.selector = ""
 	return t.Command(verb)
 }
 
 // MoveCommand returns the command that moves the record to another namespace of records.
-func (t Target) MoveCommand(to state.Home) shell.Command {
+func (t Target) MoveCommand(to state.Home) string {
 	t.selector = cmp.Or(t.Home, to).String()
 	t.Home = to
 	return t.Command("state rename", t.Name)
@@ -120,9 +120,8 @@ func (q Request) chooseSelector(t Target, h state.Header) string {
 func (q Request) chooseInvocation(h state.Header) Invocation {
 	in := q.Invocation
 	declared, _ := config.FindEnvironment(q.File.Declared, h.Qualifier)
-	leavesContext := declared.Context != "" && declared.Context != q.Context
-	if leavesContext && q.Context != "" && !slices.Contains(in.ClusterFlags, "--context") {
-		in.ClusterFlags = append(slices.Clip(in.ClusterFlags), "--context", q.Context)
+	if declared.Context != "" && declared.Context != q.Context {
+		in.Commands = in.Commands.WithContext(q.Context)
 	}
 	return in
 }

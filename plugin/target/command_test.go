@@ -34,7 +34,7 @@ func TestPrintedCommandMeansItsTargetInEveryContext(t *testing.T) {
 			for _, printed := range []Target{unlisted, q.Describe(h, records...)} {
 				for _, namespace := range []string{"prod", "staging", "other"} {
 					command := printed.Command("rollback")
-					found, err := Resolve(parseRollback(command, namespace), records)
+					found, err := Resolve(parseRollback(strings.Fields(command), namespace), records)
 					require.NoError(t, err, command)
 					assert.Equal(t, h.Address, found[0].Record, command)
 				}
@@ -58,10 +58,12 @@ func parseRollback(command []string, contextNamespace string) Request {
 func TestPrintedCommandRepeatsTheConnection(t *testing.T) {
 	q := Request{Manifest: "api", Home: "team", Context: "here"}
 	q.File = &config.File{Declared: []config.Environment{{Name: "live", Context: "there"}}}
-	q.Invocation = Invocation{Program: "kubectl tazuna", File: "other.yaml", ClusterFlags: []string{"--token", shell.TokenVariable}}
+	q.Invocation = Invocation{File: "other.yaml", Commands: shell.Builder{
+		Program: "kubectl tazuna", Flags: []shell.Flag{{Name: "token", Value: shell.TokenVariable}},
+	}}
 	live := q.Describe(newEnvironment("live", "team"))
-	const flags = ` --token "$TOKEN" --context here --record-namespace team`
-	assert.Equal(t, "kubectl tazuna state unlock api/live"+flags, live.Command("state unlock").String())
+	const flags = ` --record-namespace team --token "$TOKEN" --context here`
+	assert.Equal(t, "kubectl tazuna state unlock api/live"+flags, live.Command("state unlock"))
 	assert.Equal(t, "kubectl tazuna status api/live job/init -n team --filename other.yaml"+flags,
-		live.ObjectCommand("status", "Job", "team", "init").String())
+		live.ObjectCommand("status", "Job", "team", "init"))
 }

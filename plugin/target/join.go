@@ -11,7 +11,7 @@ func JoinCommands(all []Target, verb string, arguments ...string) []string {
 		unnamed := t
 		unnamed.Manifest = ""
 		unnamed.Name = strings.TrimPrefix(t.Name, t.Manifest)
-		key := unnamed.Command(verb).String()
+		key := unnamed.Command(verb)
 		i, found := positions[key]
 		if !found {
 			positions[key] = len(groups)
@@ -24,7 +24,7 @@ func JoinCommands(all []Target, verb string, arguments ...string) []string {
 
 	var commands []string
 	for _, group := range groups {
-		commands = append(commands, group.Command(verb, arguments...).String())
+		commands = append(commands, group.Command(verb, arguments...))
 	}
 	return commands
 }

@@ -174,9 +174,6 @@ func (q Request) DescribeHelmRelease(at state.Address) Target {
 		IsInstallation: true,
 		Record:         at,
 		Name:           at.String(),
-		invocation: Invocation{
-			Program:      q.Invocation.Program,
-			ClusterFlags: append([]string{"--from", "helm"}, q.Invocation.ClusterFlags...),
-		},
+		invocation:     Invocation{Commands: q.Invocation.Commands, isOfHelm: true},
 	}
 }

@@ -95,7 +95,7 @@ type Explained struct {
 	Cause cause.Cause
 	// Differences and Restart are those of Report.
 	Differences *facts.Differences
-	Restart     string
+	Restart     []string
 }
 
 func (o Seen) handle(t *step) {

@@ -62,8 +62,8 @@ type Report struct {
 	Details, Summary []string
 	// Differences may be set for a failed workload.
 	Differences *facts.Differences
-	// Restart is the kubectl command that replaces a failed Pod which is older than its restored settings, or "".
-	Restart string
+	// Restart has the arguments of kubectl that replace a failed Pod which is older than its restored settings, or nil.
+	Restart []string
 	// Err is the failed read behind Reason. It may be nil.
 	Err      error
 	Progress Progress

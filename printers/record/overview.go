@@ -138,7 +138,7 @@ func (v Overview) explain(p *printer) {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
 			if o.Status == statusReady && len(o.Warnings) == 0 && (o.Drift.Planned != nil || len(v.Added) > 0) {
-				o.Next = m.DriftCommand.String()
+				o.Next = m.DriftCommand
 			}
 			p.Part()
 			p.explainObject(formatManifest(m), p.Options.Names.Object(o.Ref()), withSummary(o))
@@ -341,7 +341,7 @@ func (v Overview) suggestCommand() string {
 	best := urgencyUnchecked
 	i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 })
 	if i >= 0 {
-		next = v.Manifests[i].DriftCommand.String()
+		next = v.Manifests[i].DriftCommand
 	}
 	for _, m := range sortByUrgency(v.Manifests) {
 		if m.LastRun != nil && m.LastRun.Next != "" && rateManifest(m) <= best {
@@ -352,9 +352,9 @@ func (v Overview) suggestCommand() string {
 				continue
 			}
 			best = judgeUrgency(o)
-			next = m.DriftCommand.String()
+			next = m.DriftCommand
 			if best != urgencyDrifted {
-				next = o.Command.String()
+				next = o.Command
 			}
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
@@ -41,8 +40,8 @@ func sampleObjects() map[string]facts.ObjectStatus {
 }
 
 func newManifest(name string, result history.Result, kinds ...string) facts.ManifestStatus {
-	newCommand := func(verb string, arguments ...string) shell.Command {
-		return shell.NewCommand("tazuna "+verb+" "+name, arguments...)
+	newCommand := func(verb string, arguments ...string) string {
+		return strings.Join(append([]string{"tazuna", verb, name}, arguments...), " ")
 	}
 	m := facts.ManifestStatus{Manifest: name, DriftCommand: newCommand("state drift")}
 	m.LastRun = facts.NewLastRun(history.Revision{

@@ -125,7 +125,7 @@ func (s *Status) Print(o printers.Options) error {
 		p.lastRun(m.LastRun)
 		if m.Helm != nil {
 			p.Text("  Helm's status: ", describeRelease(m.Helm))
-			p.Text("  Drift: not checked. To check it: ", printers.CleanCell(m.DriftCommand.String()))
+			p.Text("  Drift: not checked. To check it: ", printers.CleanCell(m.DriftCommand))
 		}
 		if m.Remedies.ForRun != "" {
 			p.Text("  ", printers.CleanCell(m.Remedies.ForRun))

@@ -32,7 +32,8 @@
 // repeated command must send no write request. This doesn't apply to --always-write and to input
 // from stdin. If the last apply must write again, the script gives the reason with writes-again.
 //
-// If any step prints a command of the plugin, the real command line must accept it.
+// If any step prints a command of the plugin, the real command line must accept it. If a step passes
+// --context or --kubeconfig, each printed command for the cluster must repeat that flag.
 // A run must print no remark twice. If it passes --fail-on warning, its plan must have no warning.
 //
 // The condition [kubernetes:1.30] holds on that version of the server and on later ones. [ready-made]

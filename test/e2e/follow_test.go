@@ -18,7 +18,7 @@ type lastRun struct {
 	output    string
 }
 
-const stepPrograms = `(?:\w+=true )?(?:kubectl(?:-tazuna)?|helm) `
+const stepPrograms = `(?:\w+=true )?(?:kubectl(?:-tazuna)?|helm|flux) `
 
 // printedStep matches a command in quotes, or one that ends its line after a colon or an indent.
 var printedStep = regexp.MustCompile("`(" + stepPrograms + "[^`\n]+)`" +

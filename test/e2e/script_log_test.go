@@ -48,6 +48,9 @@ func checkLog(log string) error {
 	for _, step := range stepStart.Split(log, -1) {
 		command, output, _ := strings.Cut(step, "\n")
 		err := checkNextSteps(output)
+		if singleRun.MatchString(command) {
+			err = errors.Join(err, checkClusterFlags(command, output))
+		}
 		if strings.Contains(command, "--environments") { // standard output has a report for each environment
 			_, output, _ = strings.Cut(output, "[stderr]")
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -61,6 +62,8 @@ type Env struct {
 	live atomic.Pointer[overlay]
 	// secrets are the values from secret sources. It is nil without such values.
 	secrets atomic.Pointer[mask.Secrets]
+	// commands are those that the run has spelled for its messages.
+	commands shell.Commands
 	// names knows the kinds of the run. It is nil before AddKinds.
 	names atomic.Pointer[printers.Names]
 	// streams has the content of standard input and of pipes.
@@ -128,7 +131,6 @@ func (e *Env) Host() *host.Host {
 		Masker:          e.Masker,
 		Clock:           e.Clock,
 		Version:         e.Version,
-		Program:         e.Name,
 		Getenv:          e.Getenv,
 		LookupEnv:       e.lookupEnv,
 		Identity:        e.identity(),
@@ -137,7 +139,7 @@ func (e *Env) Host() *host.Host {
 		HasCluster:      e.HasCluster,
 		Namespace:       e.namespaceFor,
 		Registries:      e.registries,
-		ClusterFlags:    e.clusterFlags,
+		Commands:        e.commandsFor,
 		TypedNamespace:  e.Namespace(),
 		RecordNamespace: cmp.Or(e.RecordNamespace, e.Getenv("TAZUNA_RECORD_NAMESPACE")),
 	}
@@ -182,6 +184,7 @@ func (e *Env) hide(more *mask.Secrets) {
 func (e *Env) Masker(show bool) mask.Masker {
 	m := mask.Default()
 	m.Secrets = e.process().secrets.Load()
+	m.Commands = &e.process().commands
 	m.Show = show
 	return m
 }

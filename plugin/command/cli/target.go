@@ -70,13 +70,20 @@ func (e *Env) HasCluster(t host.Defaults) (bool, error) {
 	return raw.CurrentContext != "", nil
 }
 
-// clusterFlags returns the flags that select the cluster of a target and the user. A token is secret, so it
+// Commands returns the builder for the commands in messages, without the defaults of an environment.
+func (e *Env) Commands() shell.Builder { return e.commandsFor(host.Defaults{}) }
+
+func (e *Env) commandsFor(t host.Defaults) shell.Builder {
+	return shell.Builder{Program: e.Name, Flags: e.listClusterFlags(t), Spelled: &e.process().commands}
+}
+
+// listClusterFlags returns the flags that select the cluster of a target and the user. A token is secret, so it
 // becomes a variable.
-func (e *Env) clusterFlags(t host.Defaults) (arguments shell.Command) {
+func (e *Env) listClusterFlags(t host.Defaults) (given []shell.Flag) {
 	add := func(name string, values ...string) {
 		for _, value := range values {
 			if value != "" {
-				arguments = append(arguments, "--"+name, value)
+				given = append(given, shell.Flag{Name: name, Value: value})
 			}
 		}
 	}
@@ -88,7 +95,7 @@ func (e *Env) clusterFlags(t host.Defaults) (arguments shell.Command) {
 	add("tls-server-name", *flags.TLSServerName)
 	add("certificate-authority", *flags.CAFile)
 	if *flags.Insecure {
-		arguments = append(arguments, "--insecure-skip-tls-verify")
+		given = append(given, shell.Flag{Name: "insecure-skip-tls-verify"})
 	}
 	add("user", *flags.AuthInfoName)
 	add("client-certificate", *flags.CertFile)
@@ -100,5 +107,5 @@ func (e *Env) clusterFlags(t host.Defaults) (arguments shell.Command) {
 	add("as-group", *flags.ImpersonateGroup...)
 	add("as-uid", *flags.ImpersonateUID)
 	add("as-user-extra", *flags.ImpersonateUserExtra...)
-	return arguments
+	return given
 }

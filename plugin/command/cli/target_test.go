@@ -19,6 +19,6 @@ func TestSuggestedCommandsKeepTheConnection(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		quoted = `"it's me"`
 	}
-	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as `+quoted+` --as-group a --as-group b`,
-		env.clusterFlags(host.Defaults{Context: "prod"}).Suffix())
+	assert.Equal(t, `kubectl get pods --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as `+quoted+` --as-group a --as-group b`,
+		env.commandsFor(host.Defaults{Context: "prod"}).Kubectl("get", "pods"))
 }

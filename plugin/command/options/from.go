@@ -34,11 +34,11 @@ func (s *From) Set(text string) error {
 }
 
 // SuggestStatus returns the command that lists the records of the source.
-func (s *From) SuggestStatus(program string) shell.Command {
+func (s *From) SuggestStatus(commands shell.Builder) string {
 	if *s == "" {
-		return shell.NewCommand(program, "status")
+		return commands.Plugin("status")
 	}
-	return shell.NewCommand(program, "status", "--"+fromFlag, string(*s))
+	return commands.Plugin("status", "--"+fromFlag, string(*s))
 }
 
 // AddFlag adds --from to a command that only reads records.

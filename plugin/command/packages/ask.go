@@ -180,6 +180,7 @@ func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transpo
 		Runner:          remote.Streams{Config: config},
 		SystemNamespace: o.systemNamespace,
 		Masker:          env.Masker(false),
+		Commands:        env.Commands(),
 		Socket:          func(ctx context.Context) (string, error) { return socketPath(ctx, env) },
 	}.Find(ctx, way)
 }

@@ -105,7 +105,7 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if err := objects.CheckNamespace(ctx, client, o.instance.Namespace); err != nil {
+	if err := objects.CheckNamespace(ctx, client, o.instance.Namespace, env.Commands()); err != nil {
 		return err
 	}
 	if err := objects.CheckFree(ctx, client, o.instance.Namespace, o.instance.Name); err != nil {

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -32,8 +31,8 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			e := overview.Explain(o.collectOverview(cmd.Context(), env, apps, app), env.Name)
-			commands := cause.Commands{Plugin: env.Name, Flags: env.Host().ClusterFlags(host.Defaults{}).Suffix()}
+			e := overview.Explain(o.collectOverview(cmd.Context(), env, apps, app), env.Commands())
+			commands := cause.Commands{Builder: env.Commands()}
 			apps.AddCause(cmd.Context(), e, app, env.Masker(o.secrets), commands, env.Clock.Now())
 			return o.print(env, e, func(p printers.Options) error { return packageprinters.Explanation(e, p) })
 		},

@@ -14,7 +14,7 @@ func findApplications(ctx context.Context, env *cli.Env) (*objects.Applications,
 	if err != nil {
 		return nil, err
 	}
-	return objects.Find(ctx, client, env.Name)
+	return objects.Find(ctx, client, env.Commands())
 }
 
 // findApplication returns the Application that an argument names, or a substitute for an instance of

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
@@ -36,7 +35,7 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Defaults{}).Suffix())
+			h := describeHistory(app, revisions, env.Commands())
 			if apps.IsDev() { // there is no Application to patch
 				h.EarlierVersion = ""
 				h.Command = ""
@@ -49,7 +48,7 @@ NAME is ` + nameUsage + `.`,
 }
 
 func describeHistory(
-	app *api.Application, revisions []*release.Revision, clusterFlags string,
+	app *api.Application, revisions []*release.Revision, commands shell.Builder,
 ) *packageprinters.History {
 	h := &packageprinters.History{
 		Name:          api.InstanceName(app.Namespace, app.Name),
@@ -75,7 +74,7 @@ func describeHistory(
 	if h.UpdatesItself {
 		spec += fmt.Sprintf(`,"update":{"mode":%q}`, api.UpdateManual)
 	}
-	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s",
-		api.Group, app.Name, app.Namespace, clusterFlags, shell.Quote(`{"spec":{`+spec+`}}`))
+	h.Command = commands.Kubectl("patch", "applications."+api.Group, app.Name, "-n", app.Namespace,
+		"--type", "merge", "-p", `{"spec":{`+spec+`}}`)
 	return h
 }

@@ -91,8 +91,8 @@ func (o *initOptions) writeExample(env *cli.Env) error {
 	if err := o.write(env, files); err != nil {
 		return err
 	}
-	env.Note("  %s packages hooks run --bundle %s --snapshots %s",
-		env.Name, o.dir, filepath.Join(o.dir, "examples", "objects.yaml"))
+	snapshots := filepath.Join(o.dir, "examples", "objects.yaml")
+	env.Note("  %s", env.Commands().WithoutCluster().Plugin("packages", "hooks", "run", "--bundle", o.dir, "--snapshots", snapshots))
 	return nil
 }
 
@@ -152,9 +152,7 @@ func (o *initOptions) write(env *cli.Env, files []skeleton.File) error {
 	for _, file := range written {
 		fmt.Fprintln(env.Text(), filepath.Join(o.dir, filepath.FromSlash(file)))
 	}
-	env.Note(`
-Next:
-  %[1]s packages lint %[2]s
-  %[1]s packages render --bundle %[2]s`, env.Name, o.dir)
+	commands := env.Commands().WithoutCluster()
+	env.Note("\nNext:\n  %s\n  %s", commands.Plugin("packages", "lint", o.dir), commands.Plugin("packages", "render", "--bundle", o.dir))
 	return nil
 }

@@ -9,11 +9,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // checkSources returns an error if the user has selected no package. The cluster names an image, but
@@ -31,13 +29,12 @@ func (o *replayOptions) checkSources(ctx context.Context, env *cli.Env, args []s
 	if image == nil {
 		return errors.New(missing)
 	}
-	command := slices.Concat(shell.NewCommand(env.Name+" packages hooks replay", o.name), args[1:],
-		image, o.listGivenFlags(), env.Host().ClusterFlags(host.Defaults{}))
-	return fmt.Errorf("%s. To download the running version, and run its hook on this machine:\n  %s", missing, command)
+	command := slices.Concat([]string{"packages", "hooks", "replay", o.name}, args[1:], image, o.listGivenFlags())
+	return fmt.Errorf("%s. To download the running version, and run its hook on this machine:\n  %s", missing, env.Commands().Plugin(command...))
 }
 
 // suggestImageFlags returns the flags that select the running version, or nil unless it is from a registry.
-func suggestImageFlags(i *report.Instance) shell.Command {
+func suggestImageFlags(i *report.Instance) []string {
 	repository := strings.TrimSuffix(i.Repository.Repository, "/")
 	image := repository + "/" + i.Definition.Name + ":" + i.Definition.Version
 	ref, err := registry.ParseReference(image)
@@ -45,13 +42,13 @@ func suggestImageFlags(i *report.Instance) shell.Command {
 		return nil
 	}
 	if strings.EqualFold(i.Repository.Scheme, "http") {
-		return shell.Command{"--bundle", image, "--registry-plain-http"}
+		return []string{"--bundle", image, "--registry-plain-http"}
 	}
-	return shell.Command{"--bundle", image}
+	return []string{"--bundle", image}
 }
 
 // listGivenFlags returns the user's flags that select the controller, the input and the debugger.
-func (o *replayOptions) listGivenFlags() (given shell.Command) {
+func (o *replayOptions) listGivenFlags() (given []string) {
 	add := func(name, value string) {
 		if value != "" {
 			given = append(given, name, value)

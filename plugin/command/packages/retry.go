@@ -48,7 +48,7 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 		return fmt.Errorf(`%s is an instance of "packages dev": save a file of the package to run it again`, name)
 	}
 	if v.Unattended {
-		return fmt.Errorf(`no controller is running: start one with "%s packages controller"`, env.Name)
+		return fmt.Errorf(`no controller is running: start one with "%s"`, env.Commands().Plugin("packages", "controller"))
 	}
 	if len(v.Conditions) == 0 {
 		return fmt.Errorf("no controller has started on %s: check that the controller's --namespaces include %s",
@@ -64,7 +64,7 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 		err = apps.Retry(ctx, v.Namespace, v.Name, env.Clock.Now())
 	}
 	if err == nil {
-		_, err = fmt.Fprintf(env.Text(), "Retry requested. Watch it with \"%s packages follow %s\".\n", env.Name, name)
+		_, err = fmt.Fprintf(env.Text(), "Retry requested. Watch it with \"%s\".\n", env.Commands().Plugin("packages", "follow", name))
 	}
 	return err
 }

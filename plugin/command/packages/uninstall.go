@@ -106,7 +106,7 @@ func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) 
 	n := len(left.Applications)
 	if n > 0 {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
-			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, wording.List(left.Applications, maxNames)))
+			"Delete them first, or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, wording.List(left.Applications, maxNames)))
 	}
 	var deleted []string
 	for kind, objects := range left.Others {

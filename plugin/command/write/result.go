@@ -73,10 +73,10 @@ func (d *display) printResult(r *run.Result) {
 		env.Note("Removed the record of manifest %s.", name)
 	}
 	for _, key := range r.TakenReleases {
+		command := r.Plan.Commands.Kubectl("delete", "secret,configmap", "-n", key.Namespace, "-l", "owner=tazuna,name="+key.Name)
 		env.Note("Took over release %s in namespace %s from Helm.\n"+
 			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
-			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
-			"To return to Helm, see %[3]s", key.Name, key.Namespace, manual.BackToHelm)
+			"  %[3]s\nTo return to Helm, see %[4]s", key.Name, key.Namespace, command, manual.BackToHelm)
 	}
 	for _, notes := range r.ChartNotes {
 		env.Host().Quote("Notes of release " + notes.Release + ":\n" + notes.Text)

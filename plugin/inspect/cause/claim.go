@@ -45,7 +45,7 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true })
 	if root.Text != "" {
 		class := fields.TextAt(claim.Object, "spec", "storageClassName")
-		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the PVC with another class", "kubectl get storageclasses"}}
+		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the PVC with another class", []string{"get", "storageclasses"}}}
 	}
 	events, err := f.Pods.ListEvents(ctx, claim)
 	telling := slices.IndexFunc(events, readiness.Event.IsWarning)
@@ -57,7 +57,7 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	if err != nil || telling < 0 {
 		return Root{}
 	}
-	return Root{prefix + events[telling].Message, Cure{"check the class of the PVC, and its provisioner", "kubectl get storageclasses"}}
+	return Root{prefix + events[telling].Message, Cure{"check the class of the PVC, and its provisioner", []string{"get", "storageclasses"}}}
 }
 
 // CureDeletedClaim returns the step for a terminating claim.

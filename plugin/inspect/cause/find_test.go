@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
@@ -55,7 +56,7 @@ func TestCausesOnARealNode(t *testing.T) {
 			c := findFirst(t, &stub.Reader{Objects: objects}, "")
 			assert.Regexp(t, want.brief, strings.Join(c.Brief, "\n"))
 			assert.Equal(t, want.fault, c.Trouble.Fault.Text)
-			assert.Contains(t, c.Advise(Commands{Plugin: "tazuna"}).Next, want.next)
+			assert.Contains(t, c.Advise(Commands{Builder: shell.Builder{Program: "tazuna"}}).Next, want.next)
 			assert.NotRegexp(t, `event (Started|Pulled|Scaling|Successful|Back[oO]ff|Failed:)`, strings.Join(c.Details, "\n"))
 		})
 	}

@@ -35,7 +35,7 @@ func (f Finder) addLoss(ctx context.Context, c *Cause, live *unstructured.Unstru
 		return
 	}
 	text := "earlier Pod " + loss.Name + ": " + describeLoss(loss)
-	hasReason := c.Root != Root{} || c.Trouble.HasOwnReason()
+	hasReason := c.Root.Text != "" || c.Root.Cure.Advice != "" || c.Trouble.HasOwnReason()
 	// A workload that keeps running has a moment without a Pod in each drain.
 	mayLead := loss.IsForced || kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Ends
 	if mayLead && !hasReason {
@@ -120,7 +120,7 @@ const evictionAdvice = "raise its request or limit for that resource, or relieve
 
 // cureLoss returns the next step after a loss.
 func cureLoss(l readiness.Loss, namespace string) Cure {
-	command := "kubectl get events --field-selector involvedObject.name=" + l.Name + " -n " + namespace
+	command := []string{"get", "events", "--field-selector", "involvedObject.name=" + l.Name, "-n", namespace}
 	if l.Pod != nil {
 		command = SpellDescribe(l.Pod)
 	}
@@ -128,7 +128,7 @@ func cureLoss(l readiness.Loss, namespace string) Cure {
 	case l.IsEviction():
 		return Cure{evictionAdvice, command}
 	case l.IsPreemption():
-		return Cure{"give its Pods a higher priority, or add nodes", "kubectl get priorityclasses"}
+		return Cure{"give its Pods a higher priority, or add nodes", []string{"get", "priorityclasses"}}
 	}
 	return Cure{"read the events of that Pod", command}
 }

@@ -28,16 +28,16 @@ type Root struct {
 // Cure is the next step against a trouble.
 type Cure struct {
 	Advice string
-	// Command is one of kubectl, without the flags for the cluster. It may be empty.
-	Command string
+	// Command has the arguments for kubectl. It may be nil.
+	Command []string
 }
 
 // Spell returns the step in one line.
 func (c Cure) Spell(with Commands) string {
-	if c.Command == "" {
+	if c.Command == nil {
 		return c.Advice
 	}
-	return c.Advice + ": " + c.Command + with.Flags
+	return c.Advice + ": " + with.Kubectl(c.Command...)
 }
 
 // CureLink returns the step that mends a link to a named object. target is nil if it doesn't exist.
@@ -54,8 +54,8 @@ func CureLink(l links.Link, target map[string]any) Cure {
 }
 
 // SpellDescribe returns the Command that describes an object.
-func SpellDescribe(u *unstructured.Unstructured) string {
-	return Commands{}.spell("kubectl describe", u)
+func SpellDescribe(u *unstructured.Unstructured) []string {
+	return newArguments("describe", u)
 }
 
 // findRoot looks behind the troubles of an object. all are its Pods.
@@ -133,7 +133,7 @@ func (f Finder) explainRefusal(ctx context.Context, live *unstructured.Unstructu
 		refusal = reason
 	}
 	if strings.Contains(refusal, "quota") {
-		return Root{prefix + refusal, Cure{"raise the quota, or fit the Pods into it", "kubectl describe resourcequotas -n " + live.GetNamespace()}}
+		return Root{prefix + refusal, Cure{"raise the quota, or fit the Pods into it", []string{"describe", "resourcequotas", "-n", live.GetNamespace()}}}
 	}
 	return Root{prefix + refusal, Cure{Advice: "fix the Pod template, or the policy that refuses its Pods"}}
 }
@@ -155,7 +155,7 @@ func (f Finder) explainTermination(ctx context.Context, pod *unstructured.Unstru
 		"Pod " + pod.GetName() + " doesn't terminate: it is " + readiness.DeletionHolders(pod.Object),
 		Cure{
 			"check the controller of that finalizer. If it no longer exists, remove the finalizer",
-			Commands{}.spell("kubectl patch", pod) + ` -p '{"metadata":{"finalizers":null}}'`,
+			newArguments("patch", pod, "-p", `{"metadata":{"finalizers":null}}`),
 		},
 	}
 }
@@ -168,7 +168,7 @@ func (f Finder) findBrokenNode(ctx context.Context, pod *unstructured.Unstructur
 	node, err := f.Pods.Get(ctx, object.Ref{Kind: "Node", Name: name})
 	ready := readiness.FindCondition(node, "Ready")
 	if err == nil && ready.Status != "" && ready.Status != "True" {
-		return Root{"node " + name + " of Pod " + pod.GetName() + " isn't ready: " + ready.Text(), Cure{"check the node", "kubectl describe node/" + name}}
+		return Root{"node " + name + " of Pod " + pod.GetName() + " isn't ready: " + ready.Text(), Cure{"check the node", []string{"describe", "node/" + name}}}
 	}
 	return Root{}
 }

@@ -2,7 +2,6 @@ package cause
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -45,10 +44,9 @@ type Advice struct {
 
 // Commands spells the commands of an advice.
 type Commands struct {
-	// Plugin is the name of this program. Flags select the cluster, and start with a space.
-	Plugin, Flags string
+	shell.Builder
 	// ForObject returns a command of this program for an object of a record. It is nil without a record.
-	ForObject func(verb, kind, namespace, name string, flags ...string) shell.Command
+	ForObject func(verb, kind, namespace, name string, flags ...string) string
 }
 
 // Advise returns the advice for the object with this cause.
@@ -60,7 +58,7 @@ func (c Cause) Advise(with Commands) Advice {
 	advice.Failed = advice.Failed || c.isFailure
 	switch {
 	case c.Trouble.NeedsDeletion:
-		return Advice{Step: advice.Step, Failed: true, Next: with.spell("kubectl delete", c.Trouble.Pod.Unstructured)}
+		return Advice{Step: advice.Step, Failed: true, Next: with.spell("delete", c.Trouble.Pod.Unstructured)}
 	case c.Root.Cure.Advice != "":
 		return Advice{Step: advice.Step, Failed: true, Next: c.Root.Cure.Spell(with)}
 	default:
@@ -76,11 +74,11 @@ func (c Cause) adviseOnObject(with Commands) Advice {
 	case c.Root.Text != "" && len(Steps(live)) > 1:
 		return Advice{Step: stepCreated}
 	case kinds.IsApplication(object.RefOf(live.Object)):
-		return Advice{Next: with.Plugin + " packages explain " + live.GetNamespace() + "." + live.GetName() + with.Flags}
+		return Advice{Next: with.Plugin("packages", "explain", live.GetNamespace()+"."+live.GetName())}
 	case readiness.Of(live).Held:
-		return Advice{Next: with.spell("kubectl rollout resume", live)}
+		return Advice{Next: with.spell("rollout resume", live)}
 	default:
-		return Advice{Next: with.spell("kubectl describe", live)}
+		return Advice{Next: with.spell("describe", live)}
 	}
 }
 
@@ -88,10 +86,10 @@ func (c Cause) adviseOnObject(with Commands) Advice {
 func (c Cause) spellLogs(with Commands, follows bool) string {
 	app := c.subject
 	if kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
-		return with.Plugin + " packages logs " + app.GetNamespace() + "." + app.GetName() + " --workloads" + with.Flags
+		return with.Plugin("packages", "logs", app.GetNamespace()+"."+app.GetName(), "--workloads")
 	}
 	pod := c.Trouble.Pod.Unstructured
-	flags := shell.Command{"-c", c.Trouble.Container}
+	flags := []string{"-c", c.Trouble.Container}
 	if c.Trouble.Previous {
 		flags = append(flags, "-p")
 	}
@@ -99,9 +97,9 @@ func (c Cause) spellLogs(with Commands, follows bool) string {
 		flags = append(flags, "--follow")
 	}
 	if with.ForObject == nil {
-		return with.spell(with.Plugin+" logs", pod) + flags.Suffix()
+		return with.Plugin(newArguments("logs", pod, flags...)...)
 	}
-	return with.ForObject("logs", kinds.Pod.Kind, pod.GetNamespace(), pod.GetName(), flags...).String()
+	return with.ForObject("logs", kinds.Pod.Kind, pod.GetNamespace(), pod.GetName(), flags...)
 }
 
 func (c Cause) adviseOnPod(with Commands) Advice {
@@ -109,16 +107,16 @@ func (c Cause) adviseOnPod(with Commands) Advice {
 	logs := c.spellLogs(with, false)
 	switch {
 	case c.Trouble.Pod.GetDeletionTimestamp() != nil:
-		return Advice{Step: stepCreated, Next: "wait, or check its finalizers and its node: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+		return Advice{Step: stepCreated, Next: "wait, or check its finalizers and its node: " + with.spell("describe", c.Trouble.Pod.Unstructured)}
 	case c.Trouble.IsUnscheduled():
-		return Advice{Step: stepScheduled, Failed: true, Next: "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes" + with.Flags}
+		return Advice{Step: stepScheduled, Failed: true, Next: "compare its requests, node selector, tolerations and volumes with the nodes: " + with.Kubectl("describe", "nodes")}
 	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{Step: stepPulled, Failed: true, Next: "check the name and tag of the image, and the Pod's imagePullSecrets"}
 	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):
 		if c.Trouble.Fault.Text != "" {
 			return Advice{Step: stepRunning, Failed: true, Next: "create the Secret or ConfigMap, or fix the volume"}
 		}
-		return Advice{Step: stepPulled, Next: "wait, or check its volumes: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+		return Advice{Step: stepPulled, Next: "wait, or check its volumes: " + with.spell("describe", c.Trouble.Pod.Unstructured)}
 	case c.Trouble.Ending == readiness.OutOfMemory:
 		return Advice{Step: stepRunning, Failed: true, Next: "raise the memory limit of container " + c.Trouble.Container}
 	case c.Trouble.Ending == readiness.NotStarted:
@@ -128,19 +126,24 @@ func (c Cause) adviseOnPod(with Commands) Advice {
 	case c.Trouble.Ending == readiness.Exited && c.Trouble.HasLog():
 		return Advice{Step: stepRunning, Failed: true, Next: logs, OnlyShowsLog: true}
 	case c.Trouble.Ending == readiness.Evicted:
-		return Advice{Step: stepRunning, Failed: true, Next: evictionAdvice + ": " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+		return Advice{Step: stepRunning, Failed: true, Next: evictionAdvice + ": " + with.spell("describe", c.Trouble.Pod.Unstructured)}
 	case c.Trouble.IsBroken(), c.Trouble.Container == "":
-		return Advice{Step: stepRunning, Failed: true, Next: with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+		return Advice{Step: stepRunning, Failed: true, Next: with.spell("describe", c.Trouble.Pod.Unstructured)}
 	}
 	return Advice{Step: stepReady, Next: c.spellLogs(with, true), OnlyShowsLog: true}
 }
 
-func (c Commands) spell(command string, u *unstructured.Unstructured) string {
-	command += fmt.Sprintf(" %s/%s", strings.ToLower(u.GroupVersionKind().GroupKind().String()), u.GetName())
+// newArguments returns the arguments of a command for an object. verb may have several words.
+func newArguments(verb string, u *unstructured.Unstructured, flags ...string) []string {
+	arguments := append(strings.Fields(verb), strings.ToLower(u.GroupVersionKind().GroupKind().String())+"/"+u.GetName())
 	if u.GetNamespace() != "" {
-		command += " -n " + u.GetNamespace()
+		arguments = append(arguments, "-n", u.GetNamespace())
 	}
-	return command + c.Flags
+	return append(arguments, flags...)
+}
+
+func (c Commands) spell(verb string, u *unstructured.Unstructured) string {
+	return c.Kubectl(newArguments(verb, u)...)
 }
 
 // Since returns when the Pod, or else the object, was last ready or available. If it never was,

@@ -21,7 +21,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // timeout limits the comparison of one workload.
@@ -43,8 +42,8 @@ type Finder struct {
 
 // Commands spells the commands of this program.
 type Commands interface {
-	Command(verb string, arguments ...string) shell.Command
-	ObjectCommand(verb, kind, namespace, name string, flags ...string) shell.Command
+	Command(verb string, arguments ...string) string
+	ObjectCommand(verb, kind, namespace, name string, flags ...string) string
 }
 
 // Result is zero for an object without Pods.
@@ -52,9 +51,9 @@ type Result struct {
 	// Differences is nil if there is nothing to say.
 	Differences *facts.Differences
 	Repair      Repair
-	// Restart is the kubectl command that replaces a Pod which is older than its restored settings, or "". Unlike Repair,
+	// Restart has the arguments of kubectl that replace a Pod which is older than its restored settings. Unlike Repair,
 	// it is also set during a run.
-	Restart string
+	Restart []string
 	// HasAdmittedMemoryLimit is set if admission has added the memory limit of the container in trouble.
 	HasAdmittedMemoryLimit bool
 }
@@ -196,8 +195,8 @@ func (s *search) scrub(items []item) (masked []item) {
 func (f Finder) spellMore(recorded *unstructured.Unstructured, d *facts.Differences) string {
 	_, rest := d.Split()
 	if slices.ContainsFunc(rest, func(d facts.Difference) bool { return d.Revision == 0 }) {
-		return f.Commands.ObjectCommand("status", recorded.GetKind(), recorded.GetNamespace(), recorded.GetName(), "-o", "yaml").String()
+		return f.Commands.ObjectCommand("status", recorded.GetKind(), recorded.GetNamespace(), recorded.GetName(), "-o", "yaml")
 	}
 	current := strconv.Itoa(f.Past.current().Number)
-	return f.Commands.Command("history", "--revision", current, "--against-revision", strconv.Itoa(d.ReadyRevision)).String()
+	return f.Commands.Command("history", "--revision", current, "--against-revision", strconv.Itoa(d.ReadyRevision))
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
@@ -35,10 +34,10 @@ func parseClock(t *testing.T, text string) time.Time {
 
 type commands struct{}
 
-func (commands) Command(verb string, _ ...string) shell.Command { return shell.Command{verb} }
+func (commands) Command(verb string, _ ...string) string { return verb }
 
-func (commands) ObjectCommand(verb, _, _, _ string, _ ...string) shell.Command {
-	return shell.Command{verb}
+func (commands) ObjectCommand(verb, _, _, _ string, _ ...string) string {
+	return verb
 }
 
 func newSpec(image string) string {
@@ -123,7 +122,7 @@ func TestRepairFollowsFromTheTimeOfTheTrouble(t *testing.T) {
 	} {
 		repair := findAfterTwoReleases(t, c.objects).Repair
 		assert.Equal(t, c.rollbackTo, repair.RollbackTo, name)
-		assert.Equal(t, c.command, repair.Cure.Command, name)
+		assert.Equal(t, strings.TrimPrefix(c.command, "kubectl "), strings.Join(repair.Cure.Command, " "), name)
 	}
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -125,14 +124,14 @@ func (s *search) supportsRollout() bool {
 	return kinds.FindWorkload(s.ref.GroupKind()).RollsOut && kinds.IsBuiltIn(s.ref.Group) && len(s.workload.GetOwnerReferences()) == 0
 }
 
-// findRestart returns the command that replaces a Pod which is older than its restored settings or template, or "".
-func (s *search) findRestart() string {
+// findRestart returns the arguments of kubectl that replace a Pod which is older than its restored settings or template, or nil.
+func (s *search) findRestart() []string {
 	if s.trouble.NeedsDeletion && s.Past.current().RollbackTo > 0 {
 		return newRepair("", "delete", object.RefOf(s.trouble.Pod.Object)).Cure.Command
 	}
 	setting := findNewest(s.restored, func(item) bool { return true })
 	if s.trouble.Pod.Unstructured == nil || s.lacksSiblings || !s.hasMissed(setting) {
-		return ""
+		return nil
 	}
 	return s.restart(setting).Cure.Command
 }
@@ -156,6 +155,6 @@ func (s *search) undoRelease(b baseline, items []item) Repair {
 }
 
 func newRepair(advice, verb string, ref object.Ref, flags ...string) Repair {
-	command := shell.NewCommand("kubectl "+verb, strings.ToLower(ref.Kind)+"/"+ref.Name, "-n", ref.Namespace)
-	return Repair{Cure: cause.Cure{Advice: advice, Command: append(command, flags...).String()}}
+	command := append(strings.Fields(verb), strings.ToLower(ref.Kind)+"/"+ref.Name, "-n", ref.Namespace)
+	return Repair{Cure: cause.Cure{Advice: advice, Command: append(command, flags...)}}
 }

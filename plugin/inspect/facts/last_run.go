@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // LastRun is the last run that wrote a record. The fields are those of a Revision.
@@ -23,7 +22,7 @@ type LastRun struct {
 }
 
 // NewLastRun returns nil if the record names no run. newCommand returns a command for the record.
-func NewLastRun(r history.Revision, newCommand func(verb string, arguments ...string) shell.Command) *LastRun {
+func NewLastRun(r history.Revision, newCommand func(verb string, arguments ...string) string) *LastRun {
 	if r.Time.IsZero() {
 		return nil
 	}
@@ -37,7 +36,7 @@ func NewLastRun(r history.Revision, newCommand func(verb string, arguments ...st
 		Uncommitted: r.Uncommitted,
 	}
 	if !r.IsGood() && r.Number > 0 {
-		run.Next = newCommand("history", "--revision", strconv.Itoa(r.Number)).String()
+		run.Next = newCommand("history", "--revision", strconv.Itoa(r.Number))
 	}
 	return run
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // ManifestStatus has the status of all objects in a record, sorted by state key.
@@ -21,7 +20,7 @@ type ManifestStatus struct {
 	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
 	RecordNamespace string `json:"recordNamespace,omitempty"`
 	// DriftCommand shows the drift of the record.
-	DriftCommand shell.Command  `json:"-"`
+	DriftCommand string         `json:"-"`
 	Orphan       bool           `json:"orphan,omitempty"`
 	Objects      []ObjectStatus `json:"objects"`
 	Remedies     Remedies       `json:"-"`
@@ -82,7 +81,7 @@ type ObjectStatus struct {
 	Resource
 	Key state.Key `json:"-"`
 	// Command explains the object.
-	Command shell.Command `json:"-"`
+	Command string `json:"-"`
 	// Live is the unmasked object, or nil. It is never printed.
 	Live *unstructured.Unstructured `json:"-"`
 	// Status is Ready, NotReady, Missing, or Error if the object can't be read.

@@ -1,7 +1,6 @@
 package helmrecords
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // SuggestRemedies returns Helm's commands for a release. A rollback to the current revision applies it again.
@@ -28,14 +26,14 @@ func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 	}
 	good := built.lastGood
 	if good == 0 && built.doubt == "" {
-		remedies.ForRun = "No revision has succeeded. Helm's report: " + s.newCommand("status", rec).String()
+		remedies.ForRun = "No revision has succeeded. Helm's report: " + s.newCommand("status", rec)
 		return remedies
 	}
 	if built.doubt != "" {
-		remedies.ForRun = built.doubt + ". Its revisions: " + s.newCommand("history", rec).String()
+		remedies.ForRun = built.doubt + ". Its revisions: " + s.newCommand("history", rec)
 		return remedies
 	}
-	rollback := s.newCommand("rollback", rec, strconv.Itoa(good)).String()
+	rollback := s.newCommand("rollback", rec, strconv.Itoa(good))
 	remedies.ForMissing = fmt.Sprintf("apply revision %d again: %s", good, rollback)
 	leads := map[string]string{state.ResultRunning: "If Helm no longer runs: ", state.ResultFailed: "To roll back: "}
 	if lead := leads[rec.LastRun.Result]; lead != "" {
@@ -75,29 +73,10 @@ func (s *Source) SuggestRollback(_ context.Context, rec *state.Record, revision 
 	case built.release != nil && built.release.Controller != "":
 		return fmt.Sprintf("return to revision %d through the release's owner, %s", revision, built.release.Controller), nil
 	}
-	return s.newCommand("rollback", rec, strconv.Itoa(revision)).String(), nil
+	return s.newCommand("rollback", rec, strconv.Itoa(revision)), nil
 }
 
-func (s *Source) newCommand(verb string, rec *state.Record, arguments ...string) shell.Command {
-	flags := append(shell.Command{"-n", rec.Qualifier}, toHelmFlags(s.Host.ClusterFlags(host.Defaults{}))...)
-	return slices.Concat(shell.NewCommand("helm "+verb, rec.Manifest), arguments, flags)
-}
-
-// toHelmFlags renames the flags that select a cluster. A flag that Helm lacks stays, so that the command fails
-// instead of reaching another cluster.
-func toHelmFlags(flags shell.Command) (renamed shell.Command) {
-	names := map[string]string{
-		"--context":                  "--kube-context",
-		"--server":                   "--kube-apiserver",
-		"--token":                    "--kube-token",
-		"--as":                       "--kube-as-user",
-		"--as-group":                 "--kube-as-group",
-		"--certificate-authority":    "--kube-ca-file",
-		"--tls-server-name":          "--kube-tls-server-name",
-		"--insecure-skip-tls-verify": "--kube-insecure-skip-tls-verify",
-	}
-	for _, word := range flags {
-		renamed = append(renamed, cmp.Or(names[word], word))
-	}
-	return renamed
+func (s *Source) newCommand(verb string, rec *state.Record, arguments ...string) string {
+	arguments = slices.Concat([]string{verb, rec.Manifest}, arguments, []string{"-n", rec.Qualifier})
+	return s.Host.Commands(host.Defaults{}).Helm(arguments...)
 }

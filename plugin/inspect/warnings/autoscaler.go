@@ -33,7 +33,7 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 		case c.Type == "ScalingActive" && c.Status == "False" && c.Reason != "ScalingDisabled": // that is a workload without replicas
 			cure = cause.Cure{
 				Advice:  "check that a server for its metrics is installed and available",
-				Command: "kubectl get apiservices",
+				Command: []string{"get", "apiservices"},
 			}
 		case isAtMaximum && spec["minReplicas"] != spec["maxReplicas"]:
 			text = fmt.Sprintf("it can't scale: the load needs more than its maxReplicas of %v", spec["maxReplicas"])

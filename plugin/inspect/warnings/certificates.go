@@ -38,7 +38,7 @@ func checkCertificate(secret map[string]any, now time.Time) []finding {
 		margin = min(margin, certificate.NotAfter.Sub(certificate.NotBefore)/4)
 		cure = cause.Cure{
 			Advice:  "find out why cert-manager doesn't renew it",
-			Command: "kubectl describe certificates.cert-manager.io -n " + ref.Namespace,
+			Command: []string{"describe", "certificates.cert-manager.io", "-n", ref.Namespace},
 		}
 	}
 	if certificate.NotAfter.Sub(now) > margin {

@@ -79,7 +79,7 @@ func (s *search) checkSelector(
 	}
 	cure := cause.Cure{
 		Advice:  "compare its selector with the labels of the Pods",
-		Command: "kubectl get pods --show-labels -n " + ref.Namespace,
+		Command: []string{"get", "pods", "--show-labels", "-n", ref.Namespace},
 	}
 	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
 	for _, kind := range kinds.ListLastingWorkloads() {

@@ -66,7 +66,7 @@ func findStrayPods(ports []links.Link, selected []view.Pod) []finding {
 				text := fmt.Sprintf("it also selects %s %s, which doesn't declare port %s", owner.Kind, owner.Name, l.Port)
 				cure := cause.Cure{
 					Advice:  "add a label to its selector that only the serving Pods have",
-					Command: "kubectl get pods --show-labels -n " + owner.Namespace,
+					Command: []string{"get", "pods", "--show-labels", "-n", owner.Namespace},
 				}
 				return []finding{{kind: "link", text: text, cure: cure}}
 			}

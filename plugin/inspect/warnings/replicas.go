@@ -2,7 +2,7 @@ package warnings
 
 import (
 	"context"
-	"fmt"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -24,7 +24,7 @@ func (s *search) checkReplicas(ctx context.Context, ref object.Ref, _ *unstructu
 	}
 	cure := cause.Cure{
 		Advice:  "start it again",
-		Command: fmt.Sprintf("kubectl scale %s/%s --replicas %d -n %s", strings.ToLower(ref.Kind), ref.Name, count, ref.Namespace),
+		Command: []string{"scale", strings.ToLower(ref.Kind) + "/" + ref.Name, "--replicas", strconv.Itoa(count), "-n", ref.Namespace},
 	}
 	text := "it was scaled to zero, but was applied with " + wording.Count(count, "replica")
 	return []finding{{kind: "replicas", text: text, cure: cure}}

@@ -33,16 +33,16 @@ func FindDebugTool(h *Hook, env []string) (DebugTool, error) {
 }
 
 // findScriptTool looks at all words of a script's first line, since env may come first.
-func findScriptTool(interpreter shell.Command) DebugTool {
+func findScriptTool(interpreter []string) DebugTool {
 	for _, word := range interpreter {
 		switch strings.TrimRight(filepath.Base(word), "0123456789.") {
 		case "python":
 			return DebugTool{
-				Command: interpreter.String() + " -m pdb",
+				Command: shell.Join(interpreter) + " -m pdb",
 				Advice:  `In pdb, "n" runs a line, and "c" runs up to an exception. "q" returns.`,
 			}
 		case "bash", "sh", "dash", "ash", "ksh", "zsh":
-			return DebugTool{Command: interpreter.String() + " -x", Advice: "The shell prints each command after a +."}
+			return DebugTool{Command: shell.Join(interpreter) + " -x", Advice: "The shell prints each command after a +."}
 		}
 	}
 	return DebugTool{Advice: `No debugger is known for this hook. To name one, use "packages hooks replay --debug=COMMAND".`}

@@ -21,7 +21,7 @@ func adviseKeeping(_ context.Context, c *check) {
 	}
 	for i, l := range c.plan.Leftover {
 		if l.Reason == "" && prune.IsProtected(l.Ref()) && c.isRecorded(l.Ref()) {
-			c.plan.Leftover[i].ForgetCommand = c.NewForgetCommand(l.Manifest, l.Ref()).String()
+			c.plan.Leftover[i].ForgetCommand = c.NewForgetCommand(l.Manifest, l.Ref())
 		}
 	}
 }

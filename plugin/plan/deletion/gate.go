@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Policy has the user's choices about deletions.
@@ -47,7 +46,7 @@ type Gate struct {
 	// FindHolder returns the manifest outside the run whose record lists an object, or "".
 	FindHolder func(ctx context.Context, ref object.Ref) (string, error)
 	// NewForgetCommand returns the command that keeps an object, and takes it out of its record. It may be nil.
-	NewForgetCommand func(manifest string, ref object.Ref) shell.Command
+	NewForgetCommand func(manifest string, ref object.Ref) string
 	// FieldManager is the manager of the run's applies.
 	FieldManager string
 	// IsByHand reports whether a field manager is a person's tool.

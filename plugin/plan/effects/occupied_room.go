@@ -18,7 +18,7 @@ import (
 // An outgoing workload is deleted after the new ones are ready. They never get ready if they need its room.
 
 func (w *world) adviseToStop(old object.Ref) string {
-	return "To stop the old Pods first, run: " + w.plan.NewStopCommand(old).String()
+	return "To stop the old Pods first, run: " + w.plan.NewStopCommand(old)
 }
 
 // findOccupiedQuotas reports the new workloads that only fit into a quota after the deletions of the run.

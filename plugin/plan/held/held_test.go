@@ -68,7 +68,7 @@ func TestOwnerOfAClaimGetsNoCommand(t *testing.T) {
 
 func TestReplacedSecretIsSavedFirst(t *testing.T) {
 	s := newStall("SealedSecret.bitnami.com/db", `Resource "db" already exists and is not managed by SealedSecret`, "ConfigMap/db")
-	s.Plan.ClusterFlags = []string{"--context", "prod"}
+	s.Plan.Commands = shell.Builder{}.WithContext("prod")
 	s.Plan.Leftover = []plan.Leftover{{APIVersion: "v1", Kind: "Secret", Namespace: "shop", Name: "db", Reason: "a reason"}}
 	assert.Empty(t, findDeleted(s), "a guard keeps it")
 

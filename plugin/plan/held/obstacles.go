@@ -134,8 +134,11 @@ func (s Stall) adviseOnLeftover(t Trouble, old plan.Leftover) []string {
 func (s Stall) listCommands(t Trouble, old object.Ref) (lines []string) {
 	format := func(verb string, arguments ...string) string {
 		name := strings.ToLower(old.GroupKind().String()) + "/" + old.Name
-		command := append(shell.NewCommand("kubectl", verb, name), arguments...)
-		return s.Plan.AddClusterFlags(command, old.Namespace).String()
+		arguments = append([]string{verb, name}, arguments...)
+		if old.Namespace != "" {
+			arguments = append(arguments, "-n", old.Namespace)
+		}
+		return s.Plan.Commands.WithContext(s.Plan.Context.Context).Kubectl(arguments...)
 	}
 	if old.GroupKind() == kinds.Secret {
 		lines = append(lines, "  First save it: "+format("get", "-o", "yaml")+" > "+shell.Quote(old.Name+".saved"))

@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
@@ -69,9 +68,9 @@ type Planner struct {
 	// PreviewClaims is that of deletion.Gate.
 	PreviewClaims deletion.PreviewClaims
 	// NewForgetCommand is that of deletion.Gate.
-	NewForgetCommand func(manifest string, ref object.Ref) shell.Command
+	NewForgetCommand func(manifest string, ref object.Ref) string
 	// NewMoveCommand returns the command that moves a manifest's record from the default namespace. It may be nil.
-	NewMoveCommand func(manifest string) shell.Command
+	NewMoveCommand func(manifest string) string
 }
 
 // Plan compares the inputs with their records and the cluster.

@@ -29,7 +29,7 @@ func (s Set) CheckFlux(ctx context.Context, current *plan.Plan, takeovers []Take
 	owners := listFluxOwners(current, takeovers, adopts)
 	findings := cluster.Map(owners, func(owner fluxOwner) plan.Findings {
 		isActive, err := s.isFluxActive(ctx, owner.Controller)
-		return owner.describe(isActive, err)
+		return owner.describe(s.Commands, isActive, err)
 	})
 	current.Findings.Add(slices.Concat(findings...)...)
 }
@@ -79,8 +79,8 @@ func (s Set) isFluxActive(ctx context.Context, flux helm.Controller) (bool, erro
 }
 
 // describe returns one finding, or none.
-func (o fluxOwner) describe(isActive bool, readErr error) plan.Findings {
-	suspend := shell.NewCommand("flux suspend helmrelease", o.Name, "-n", cmp.Or(o.Namespace, "NAMESPACE"))
+func (o fluxOwner) describe(commands shell.Builder, isActive bool, readErr error) plan.Findings {
+	suspend := commands.Flux("suspend", "helmrelease", o.Name, "-n", cmp.Or(o.Namespace, "NAMESPACE"))
 	switch {
 	case o.isTakenOver && cluster.IsFailedRead(readErr) && o.Namespace != "":
 		f := plan.NotChecked(plan.TypeActiveFlux, "manifest %s: not checked: whether %s would undo the takeover: %v",

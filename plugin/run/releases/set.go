@@ -15,11 +15,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Set has the releases of the charts of one run.
 type Set struct {
 	Client *cluster.Client
+	// Commands spells commands for the cluster of Client.
+	Commands shell.Builder
 	// Results are the built manifests, and Records their records.
 	Results []build.Result
 	Records map[string]*state.Record

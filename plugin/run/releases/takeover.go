@@ -343,9 +343,10 @@ func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) (taken [
 			err = storage.Unlist(ctx, s.Client, stored)
 		}
 		if err != nil {
+			command := s.Commands.Kubectl("label", "secret,configmap", "-n", stored.Namespace,
+				"-l", "owner=helm,name="+t.Name, "owner=tazuna", "--overwrite")
 			failed = append(failed, fmt.Errorf("the takeover of release %s is incomplete, and Helm still lists it: %w\n"+
-				"Fix the cause and apply again, or end the takeover yourself:\n"+
-				"  kubectl label secret,configmap -n %s -l owner=helm,name=%[1]s owner=tazuna --overwrite", t.Name, err, stored.Namespace))
+				"Fix the cause and apply again, or end the takeover yourself:\n  %s", t.Name, err, command))
 			continue
 		}
 		taken = append(taken, stored)

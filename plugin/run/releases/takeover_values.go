@@ -3,6 +3,7 @@ package releases
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
@@ -24,10 +25,11 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 		missing := listMissingKeys(stored.Values, r.Values)
 		if len(missing) > 0 {
 			// With a revision, Helm reads its Secret by name. That still works after the takeover.
+			command := s.Commands.Helm("get", "values", key.Name,
+				"-n", s.Homes.Locate(key).Namespace, "--revision", strconv.Itoa(stored.Revision), "-o", "yaml")
 			s.Remarks.Add(plan.Warning(plan.TypeHelmValues,
-				"manifest %s: Helm's release %s has values that this run lacks: %s. "+
-					"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",
-				manifest, key.Name, wording.List(missing, maxNamedValues), s.Homes.Locate(key).Namespace, stored.Revision).In(manifest))
+				"manifest %s: Helm's release %s has values that this run lacks: %s. To keep them, add the output of: %s",
+				manifest, key.Name, wording.List(missing, maxNamedValues), command).In(manifest))
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // are those of wait.Report, and may be empty.
 type DifferenceFinder func(
 	context.Context, cause.Finder, *plan.Object, *unstructured.Unstructured, cause.Cause,
-) (_ *facts.Differences, restart string)
+) (_ *facts.Differences, restart []string)
 
 // explain leaves out the differences of a deletion, and of an object that isn't in the plan.
 func (o *Observer) explain(r wait.Explain, c cause.Cause) wait.Explained {

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Retry asks the controller to run the failed tasks of an application now.
@@ -85,14 +86,14 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 }
 
 // CheckNamespace returns an error if the namespace is missing. A user who may not read it passes.
-func CheckNamespace(ctx context.Context, client *cluster.Client, name string) error {
+func CheckNamespace(ctx context.Context, client *cluster.Client, name string, commands shell.Builder) error {
 	m, err := client.Mapping(ctx, kinds.Namespace, "v1")
 	if err == nil {
 		_, err = client.Get(ctx, m, "", name)
 	}
 	switch {
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("namespace %s not found: create it with \"kubectl create namespace %[1]s\"", name)
+		return fmt.Errorf(`namespace %s not found: create it with "%s"`, name, commands.Kubectl("create", "namespace", name))
 	case apierrors.IsForbidden(err):
 		return nil
 	}

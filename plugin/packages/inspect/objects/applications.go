@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Applications reads the Applications of a cluster.
@@ -36,16 +37,17 @@ func (e *UnknownError) Error() string {
 	return fmt.Sprintf("application %q not found%s", e.Name, e.Others)
 }
 
-// Find discovers how the cluster serves Applications. program is the name of this program, for
-// messages.
-func Find(ctx context.Context, client *cluster.Client, program string) (*Applications, error) {
+// Find discovers how the cluster serves Applications.
+func Find(ctx context.Context, client *cluster.Client, commands shell.Builder) (*Applications, error) {
 	m, err := client.Mapping(ctx, schema.GroupKind{
 		Group: api.Group,
 		Kind:  api.KindApplication,
 	}, api.GroupVersion().Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
-		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: start a local controller with \"%s packages controller\", or install one with \"%[1]s packages install\"", program)
+		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: "+
+			`start a local controller with "%s", or install one with "%s"`,
+			commands.Plugin("packages", "controller"), commands.Plugin("packages", "install"))
 	}
 	return &Applications{Client: client, mapping: m}, err
 }

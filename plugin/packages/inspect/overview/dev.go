@@ -56,12 +56,12 @@ func NewDevApplication(i *report.Instance, now time.Time) (*api.Application, err
 }
 
 // adaptAdviceToDev replaces the steps that need an Application or a registry.
-func adaptAdviceToDev(advice string) string {
+func adaptAdviceToDev(text string, a advice) string {
 	return strings.NewReplacer(
 		newVersion, `"packages dev" applies your next save.`,
-		retry, "",
-		startController, `Read the output of "packages dev".`,
-		editSettings, "Correct the file of --settings.",
+		a.retry, "",
+		a.startController, `Read the output of "packages dev".`,
+		a.editSettings, "Correct the file of --settings.",
 		"spec.settings", "the file of --settings",
-	).Replace(advice)
+	).Replace(text)
 }

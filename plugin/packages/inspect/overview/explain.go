@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // States of a step.
@@ -22,74 +23,56 @@ const (
 	Waiting  = "waiting"
 )
 
-// nothing is the advice for an application that is ready.
-const nothing = "Nothing: the application is ready."
-
 // step is one step of the pipeline. The condition is true when the step is done.
 type step struct {
 	name      string
 	condition status.Type
 	// task is the name of the task in the queue while the step is underway.
 	task string
-	// next is the advice if the step fails. NAME stands for the application, and PROGRAM for
-	// the command that the user runs.
+	// next is the advice if the step fails.
 	next string
 }
 
 // eventHooks is the condition of a step that only appears while such a hook fails.
 const eventHooks status.Type = "EventHooks"
 
-// Advice that several steps share.
-const (
-	newVersion      = "To change a published package, publish a new version and set spec.packageVersion."
-	editSettings    = `Correct spec.settings: "kubectl edit OBJECT".`
-	hookFailed      = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. ` + newVersion
-	renderFailed    = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values. ` + newVersion
-	applyFailed     = `Fix the template of an invalid object, or check the Pods and events of an object that isn't ready. "PROGRAM packages render NAME" shows the desired objects. ` + newVersion
-	startController = `Start a controller: "PROGRAM packages controller". If one runs, check that its --namespaces include this namespace.`
-	retry           = "\n" + `To try the same version again now, run "PROGRAM packages retry NAME".`
-	follow          = `Watch it with "PROGRAM packages follow NAME".`
-)
-
 // steps lists the steps of the pipeline in their order.
-func steps() []step {
+func steps(a advice) []step {
 	return []step{
-		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository is reachable and has this version: \"PROGRAM packages scan REPOSITORY\"."},
-		{"Load", status.Loaded, "Load", "The package is invalid. Check it with \"PROGRAM packages lint DIR\", or choose another version."},
-		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler NAME" lists all requirements.`},
-		{"Configuration", status.Configured, "Configure", editSettings},
-		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
-		{"Apply", status.ManifestsApplied, "Run", applyFailed},
-		{"Events and schedules", eventHooks, "", hookFailed},
-		{"Workloads", status.Scaled, "", "Check the Pods of the listed Deployments and StatefulSets. \"PROGRAM packages logs NAME --workloads\" shows their logs."},
-		{"Readiness", status.IsReady, "", `Fix the cause that the readiness hook reports. "PROGRAM packages hooks runs NAME" lists its runs.`},
+		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository is reachable and has this version: " + a.scan + "."},
+		{"Load", status.Loaded, "Load", a.lint},
+		{"Scheduling", status.RequirementsMet, "", "Meet the requirement, or choose another version. " + a.quote("scheduler", a.name) + " lists all requirements."},
+		{"Configuration", status.Configured, "Configure", a.editSettings},
+		{"Hook initialization", status.HooksProcessed, "Enable", a.hookFailed},
+		{"Apply", status.ManifestsApplied, "Run", a.applyFailed},
+		{"Events and schedules", eventHooks, "", a.hookFailed},
+		{"Workloads", status.Scaled, "", "Check the Pods of the listed Deployments and StatefulSets. " + a.quote("logs", a.name, "--workloads") + " shows their logs."},
+		{"Readiness", status.IsReady, "", "Fix the cause that the readiness hook reports. " + a.quote("hooks", "runs", a.name) + " lists its runs."},
 	}
 }
 
-// Explain explains which step an application has reached and why, and what to do next. program
-// is the command that the user runs, for use in advice.
-func Explain(o *report.Overview, program string) *report.Explanation {
-	e := explain(o)
+// Explain explains which step an application has reached and why, and what to do next.
+func Explain(o *report.Overview, commands shell.Builder) *report.Explanation {
+	a := newAdvice(o, commands)
+	e := explain(o, a)
 	right := adviseOnRight(e.Why)
 	awaitsRetry := func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }
 	switch {
 	case o.Unattended:
-		e.Next = startController
+		e.Next = a.startController
 	case right != "":
-		e.Next = right + retry
+		e.Next = right + a.retry
 	case e.Next == nothing && runningHook(o, "") != nil:
-		e.Next = "The application is ready, and a hook is running. " + follow
+		e.Next = "The application is ready, and a hook is running. " + a.follow
 	case e.Next == nothing && len(e.Warnings) > 0:
-		e.Next = `The application is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
+		e.Next = "The application is ready, but has warnings. " + a.quote("status", a.name) + " shows more."
 	case !pending(o) && slices.ContainsFunc(o.Queue, awaitsRetry):
-		e.Next += retry
+		e.Next += a.retry
 	}
 	if o.IsDev {
-		e.Next = adaptAdviceToDev(e.Next)
+		e.Next = adaptAdviceToDev(e.Next, a)
 	}
 	e.Running = slice.Filter(o.Running, func(text string) bool { return !strings.Contains(e.Why, text) })
-	e.Next = strings.NewReplacer("NAME", e.Name, "PROGRAM", program, "REPOSITORY", o.Repository,
-		"OBJECT", "applications.deckhouse.io "+o.Name+" -n "+o.Namespace).Replace(e.Next)
 	return e
 }
 
@@ -103,19 +86,18 @@ func runningHook(o *report.Overview, suffix string) *report.Activity {
 	return nil
 }
 
-// explain returns the explanation with placeholders in its advice.
-func explain(o *report.Overview) *report.Explanation {
-	name := api.InstanceName(o.Namespace, o.Name)
-	e := &report.Explanation{Name: name, State: o.State, Steps: []readiness.Step{}, Warnings: o.Warnings}
+// explain returns the explanation with the advice for its step.
+func explain(o *report.Overview, a advice) *report.Explanation {
+	e := &report.Explanation{Name: a.name, State: o.State, Steps: []readiness.Step{}, Warnings: o.Warnings}
 	if !answered(o) || pending(o) {
 		e.Why = o.Message
 		e.AwaitsWorkloads = !pending(o) && !o.Unattended
-		e.Next = cmp.Or(o.Tip, startController)
+		e.Next = cmp.Or(o.Tip, a.startController)
 		isNotFound := func(c report.Condition) bool {
 			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
 		}
 		if slices.ContainsFunc(o.Conditions, isNotFound) {
-			e.Next += ` "PROGRAM packages scan REPOSITORY" scans for new versions now.`
+			e.Next += " " + a.scan + " scans for new versions now."
 		}
 		if o.State == string(api.StateReady) {
 			e.Next = nothing
@@ -123,11 +105,11 @@ func explain(o *report.Overview) *report.Explanation {
 		return e
 	}
 	if o.State == string(api.StateDeleting) {
-		return removal(o, e, name)
+		return removal(o, e, a)
 	}
 	o = assignHooksToSteps(o)
 	stood := step{}
-	for _, s := range steps() {
+	for _, s := range steps(a) {
 		_, known := find(o.Conditions, string(s.condition))
 		if (s.condition == status.IsReady || s.condition == eventHooks) && !known {
 			continue // these steps are optional
@@ -143,7 +125,7 @@ func explain(o *report.Overview) *report.Explanation {
 	if o.State == string(api.StateSuspended) && o.Unmet != "" {
 		e.Why = o.Unmet
 	}
-	e.Next = next(o, e, stood)
+	e.Next = next(o, e, stood, a)
 	e.AwaitsWorkloads = awaitsWorkloads(o, stood)
 	_, held := find(o.Conditions, string(status.UpdateAllowed))
 	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
@@ -165,10 +147,10 @@ func awaitsWorkloads(o *report.Overview, s step) bool {
 
 // removal explains the progress of the removal of an application. Its steps are the tasks in
 // the application's queue.
-func removal(o *report.Overview, e *report.Explanation, name string) *report.Explanation {
+func removal(o *report.Overview, e *report.Explanation, a advice) *report.Explanation {
 	tasks := map[string]report.Task{}
 	for _, t := range o.Queue {
-		if t.Queue == name {
+		if t.Queue == a.name {
 			tasks[t.Name] = t.Task
 		}
 	}
@@ -193,13 +175,13 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 		}
 		e.Steps = append(e.Steps, readiness.Step{Name: task, State: state})
 	}
-	e.Next = "Wait: the application is being removed. " + follow
+	e.Next = "Wait: the application is being removed. " + a.follow
 	applied, _ := find(o.Conditions, string(status.ManifestsApplied))
 	t := tasks[e.Stands]
 	switch {
 	case e.Stands != "" && applied.Reason == status.ReasonUninstalling:
 		e.Why = applied.Message
-		e.Next = `Wait. If a finalizer holds an object and its controller no longer exists, remove the finalizer with "kubectl edit".`
+		e.Next = `Wait. If a finalizer holds an object and its controller no longer exists, remove the finalizer with kubectl edit.`
 	case t.Error != "":
 		e.Next = fmt.Sprintf("Fix the cause of the error. The next retry is in %s.", t.NextRetry)
 	}
@@ -326,31 +308,32 @@ func lastEvents(o *report.Overview, objects []string) string {
 }
 
 // next returns the advice. Maintenance matters only if all steps are done.
-func next(o *report.Overview, e *report.Explanation, s step) string {
+func next(o *report.Overview, e *report.Explanation, s step, a advice) string {
 	switch {
 	case e.Stands == "" && o.Maintenance != "":
-		return `The application is in maintenance: nothing is applied until spec.maintenance is removed. "PROGRAM packages diff NAME" shows the pending changes.`
+		return "The application is in maintenance: nothing is applied until spec.maintenance is removed. " +
+			a.quote("diff", a.name) + " shows the pending changes."
 	case e.Stands == "":
 		return nothing
 	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && awaitsWarnedObjects(o, s):
-		return `Fix the cause of the last warning if it persists. "PROGRAM packages logs NAME --workloads" shows the logs of the Pods.`
+		return "Fix the cause of the last warning if it persists. " + a.quote("logs", a.name, "--workloads") + " shows the logs of the Pods."
 	case failedOf(e) == Underway:
-		return "Wait. " + follow
+		return "Wait. " + a.follow
 	}
 	text := s.next
 	switch c, _ := find(o.Conditions, string(s.condition)); c.Reason {
 	case status.ReasonHookFailed:
-		text = hookFailed
+		text = a.hookFailed
 	case status.ReasonFilterFailed:
 		text = status.FilterTip
 	case status.ReasonRenderFailed:
-		text = renderFailed
+		text = a.renderFailed
 	case status.ReasonInterpreterNotFound:
 		text = status.InterpreterTip
 	}
 	c, _ := find(o.Conditions, string(s.condition))
 	if c.Reason == status.ReasonDependencyNotEnabled {
-		text += " Declare an installed module with \"PROGRAM packages module enable MODULE --version VERSION\"."
+		text += " Declare an installed module with " + a.quote("module", "enable", "MODULE", "--version", "VERSION") + "."
 	}
 	return text
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 func TestChangesOfDumpsFormATimeline(t *testing.T) {
@@ -31,12 +32,12 @@ func TestLastEventOfAnAwaitedObjectMayBeNormal(t *testing.T) {
 
 func TestFailedEventHookHasItsOwnStep(t *testing.T) {
 	o := &report.Overview{Conditions: []report.Condition{{Type: "HooksProcessed", Status: "False", Reason: "EventHookFailed", Message: "exit code 1"}}}
-	for _, s := range steps() {
+	for _, s := range steps(advice{}) {
 		if s.condition != eventHooks {
 			o.Conditions = append(o.Conditions, report.Condition{Type: string(s.condition), Status: "True"})
 		}
 	}
-	e := Explain(o, "tazuna")
+	e := Explain(o, shell.Builder{Program: "tazuna"})
 	assert.Equal(t, []string{"Events and schedules", "exit code 1"}, []string{e.Stands, e.Why})
 }
 
@@ -49,7 +50,7 @@ func TestAwaitedHooksBelongToTheApply(t *testing.T) {
 		for _, done := range []string{"ReadyOnFilesystem", "Loaded", "RequirementsMet", "Configured", "Scaled"} {
 			o.Conditions = append(o.Conditions, report.Condition{Type: done, Status: "True"})
 		}
-		e := Explain(o, "tazuna")
+		e := Explain(o, shell.Builder{Program: "tazuna"})
 		assert.Equal(t, "Apply", e.Stands)
 		assert.Equal(t, want, e.Why)
 	}

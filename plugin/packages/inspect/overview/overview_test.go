@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 func now() time.Time { return time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC) }
@@ -28,7 +29,7 @@ func application(state api.State, message string) *api.Application {
 // and the named one has the given values.
 func conditionsUntil(name status.Type, value, reason, message string) []report.Condition {
 	var all []report.Condition
-	for _, s := range steps() {
+	for _, s := range steps(advice{}) {
 		if s.condition == name {
 			return append(all, report.Condition{Type: string(name), Status: value, Reason: reason, Message: message})
 		}
@@ -178,7 +179,7 @@ func TestExplain(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			e := Explain(Of(c.input, now()), "kubectl tazuna")
+			e := Explain(Of(c.input, now()), shell.Builder{Program: "kubectl tazuna"})
 			assert.Equal(t, c.stands, e.Stands)
 			assert.Equal(t, c.state, failedOf(e))
 			assert.Equal(t, c.why, e.Why)
@@ -200,7 +201,7 @@ func TestExplainNamesAMissingVersionBeforeOlderErrors(t *testing.T) {
 		f.Application = application(api.StateUpdating, "no version v9")
 		f.Application.Spec.PackageRepositoryName = "main"
 		f.Instance.Status.Conditions = append(f.Instance.Status.Conditions, missing)
-		e := Explain(Of(f, now()), "kubectl tazuna")
+		e := Explain(Of(f, now()), shell.Builder{Program: "kubectl tazuna"})
 		assert.Equal(t, "no version v9", e.Why, name)
 		assert.Equal(t, `the tip "kubectl tazuna packages scan main" scans for new versions now.`, e.Next, name)
 		assert.Empty(t, e.Steps, name)
@@ -217,7 +218,7 @@ func TestUnprocessedDeletionIsReported(t *testing.T) {
 func TestExplainBeforeAnyControllerRan(t *testing.T) {
 	a := application("", "")
 	a.Status.Summary = nil
-	e := Explain(Of(Input{Application: a}, now()), "kubectl tazuna")
+	e := Explain(Of(Input{Application: a}, now()), shell.Builder{Program: "kubectl tazuna"})
 	assert.Equal(t, `Start a controller: "kubectl tazuna packages controller". If one runs, check that its --namespaces include this namespace.`, e.Next)
 	assert.Equal(t, "no controller has processed the application yet", e.Why)
 }
@@ -226,7 +227,7 @@ func TestExplainReadyWithoutController(t *testing.T) {
 	a := application(api.StateReady, "")
 	a.Status.Summary.Tip = ""
 	a.Status.Conditions = []metav1.Condition{{Type: status.ExternalScaled, Status: metav1.ConditionTrue}}
-	e := Explain(Of(Input{Application: a}, now()), "kubectl tazuna")
+	e := Explain(Of(Input{Application: a}, now()), shell.Builder{Program: "kubectl tazuna"})
 	assert.Equal(t, nothing, e.Next)
 	assert.Empty(t, e.Steps)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Finder finds the controller for the applications of a cluster.
@@ -33,7 +34,8 @@ type Finder struct {
 	// a Lease in their own namespace, and would then receive the questions.
 	SystemNamespace string
 	// Masker is that of the process.
-	Masker mask.Masker
+	Masker   mask.Masker
+	Commands shell.Builder
 }
 
 // Find finds a controller in the requested way. If wanted is "", it tries all Ways in their order.
@@ -189,7 +191,7 @@ func (f Finder) findDeckhouse(ctx context.Context) (debug.Transport, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Platform{Runner: f.Runner, Container: *c, ReadLog: f.readPlatformLog, Masker: f.Masker}, nil
+	return Platform{Runner: f.Runner, Container: *c, ReadLog: f.readPlatformLog, Masker: f.Masker, Commands: f.Commands}, nil
 }
 
 // readPlatformLog finds the leader again, because a former leader still has a log.

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // platformProgram is the command in the container of Deckhouse.
@@ -29,7 +30,8 @@ type Platform struct {
 	// ReadLog reads a log with the current leader as its source.
 	ReadLog func(ctx context.Context, log podlog.ControllerLog) ([]podlog.Record, time.Time, error)
 	// Masker is that of the process.
-	Masker mask.Masker
+	Masker   mask.Masker
+	Commands shell.Builder
 }
 
 var _ debug.Transport = Platform{}
@@ -147,9 +149,10 @@ func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *s
 	if err == nil && found != nil {
 		version = "Deckhouse " + string(found[1])
 	}
+	exec := []string{"exec", "-n", p.Container.Namespace, p.Container.Pod, "-c", p.Container.Name, "--", platformProgram, "packages"}
 	return fmt.Errorf("%s responded in a format that this version of kubectl tazuna doesn't support (%w), so the response is hidden. "+
-		"Use a newer kubectl tazuna, or run Deckhouse's own command, which doesn't mask secrets: kubectl exec -n %s %s -c %s -- %s",
-		version, unknown, p.Container.Namespace, p.Container.Pod, p.Container.Name, command(q.spellings()[0]))
+		"Use a newer kubectl tazuna, or run Deckhouse's own command, which doesn't mask secrets: %s",
+		version, unknown, p.Commands.Kubectl(append(exec, q.spellings()[0]...)...))
 }
 
 // convertFailure converts a failure of the command to an answer or an error.

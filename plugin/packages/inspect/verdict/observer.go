@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // podInterval is the time between two looks at the Pods of an instance that waits for them.
@@ -60,7 +61,7 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 		Instance:    instance,
 		Queues:      queues,
 	}, o.Clock.Now())
-	f.explanation = overview.Explain(f.overview, "")
+	f.explanation = overview.Explain(f.overview, shell.Builder{})
 	v := o.awaitWorkloads(judge(f))
 	if v.Step != stepLoad { // until then, the acts are those of an earlier save
 		v.Acts = compareActs(o.Acts(o.Name), o.PreviousActs, v.IsReady)
