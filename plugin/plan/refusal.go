@@ -17,6 +17,7 @@ type Remedy string
 const (
 	ForceConflicts  Remedy = "--force-conflicts"
 	Recreate        Remedy = "--recreate"
+	RemoveAdded     Remedy = "--remove-added"
 	Adopt           Remedy = "--adopt"
 	Prune           Remedy = "--prune"
 	PruneProtected  Remedy = "--prune-protected"

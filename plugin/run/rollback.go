@@ -162,7 +162,9 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if r.conn.needsAdvice(ctx, err) {
 		w.result.Next = r.planned.suggestNext(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
-			w.result.Next.Rollbacks = r.suggestRetry()
+			commands, notes := r.suggestRetry()
+			w.result.Next.Rollbacks = commands
+			w.result.Next.Notes = append(w.result.Next.Notes, notes...)
 		}
 	}
 	return w.completeResult(ctx, r.planned, err), err

@@ -6,21 +6,54 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// suggestRetry returns the commands for a refused rollback. None helps if it would leave the current image.
-func (r *Rollback) suggestRetry() []string {
+// maxAddedNamed limits the fields in a note.
+const maxAddedNamed = 20
+
+// suggestRetry returns the commands for a refused rollback, and notes about them. None helps if it would leave the current image.
+func (r *Rollback) suggestRetry() (commands, notes []string) {
 	p := r.current
 	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.compared.Plan).LostImages) > 0 {
-		return nil
+		return nil, nil
 	}
 	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
-	return r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(retry)
+	if slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Remedy == plan.RemoveAdded }) {
+		notes = append(notes, p.compared.describeAdded())
+	}
+	return r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(retry), notes
+}
+
+// describeAdded names all fields that --remove-added would remove, since that flag applies to every object.
+func (c *comparison) describeAdded() string {
+	var names []string
+	for _, o := range c.Plan.Objects {
+		for _, f := range report.NewAdded(o, o.Masker(c.ws.rules)) {
+			if f.Protected == "" && !f.Removed {
+				names = append(names, o.Ref.Brief()+" "+strings.TrimPrefix(f.Path, "."))
+			}
+		}
+	}
+	return "A field that was added by hand is in the way. --remove-added removes all of these:\n  " +
+		strings.Join(wording.Shorten(names, maxAddedNamed), "\n  ")
+}
+
+// isAdvisable reports whether a retry may add the flag that lifts the refusal of an object. Other flags lose data.
+func isAdvisable(o *plan.Object) bool {
+	if o.Remedy == plan.Recreate {
+		return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Verdict == plan.VerdictImmutable })
+	}
+	return slices.Contains([]plan.Remedy{plan.ForceConflicts, plan.RemoveAdded, plan.Adopt, plan.Prune}, o.Remedy)
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
@@ -36,6 +69,7 @@ func (r *Rollback) findRetryFlags() []string {
 		"--prune":                   user.Prune,
 		string(plan.ForceConflicts): user.ForceConflicts,
 		string(plan.Recreate):       user.Recreate,
+		string(plan.RemoveAdded):    ptr.Deref(user.RemoveAdded, false),
 		"--restore-secrets":         r.own.RestoreSecrets || (len(secrets.Restorable) > 0 && !staysWithCurrent),
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
@@ -48,7 +82,7 @@ func (r *Rollback) findRetryFlags() []string {
 		switch {
 		case o.IsRemovedFromFiles():
 			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Plan.MaxPrune == prune.Limit{}
-		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt, o.Remedy == plan.Prune: // the other remedies lose data
+		case isAdvisable(o):
 			flags[string(o.Remedy)] = true
 		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:

@@ -33,16 +33,13 @@ type removal struct {
 func removeAdded(ctx context.Context, s *subject) error {
 	c := s.comparison
 	if !ptr.Deref(c.policy.RemoveAdded, false) {
-		return nil
+		return checkAddedInTheWay(ctx, s)
 	}
 	candidates := listRemovable(s)
 	if len(candidates) == 0 {
 		return nil
 	}
-	r := dryRunRemoval(ctx, s, candidates)
-	if isRefusedRemoval(r.err) {
-		r = findAcceptedRemoval(ctx, s, candidates)
-	}
+	r := tryRemoval(ctx, s, candidates)
 	switch {
 	case apierrors.IsConflict(r.err):
 		return fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
@@ -65,6 +62,33 @@ func removeAdded(ctx context.Context, s *subject) error {
 		planRemoval(s, r)
 	}
 	return nil
+}
+
+// checkAddedInTheWay finds out whether the server only refuses the update because of added fields.
+func checkAddedInTheWay(ctx context.Context, s *subject) error {
+	c := s.comparison
+	if !apierrors.IsInvalid(c.dryRunErr) || apierror.MentionsImmutable(c.dryRunErr) {
+		return nil
+	}
+	candidates := listRemovable(s)
+	if len(candidates) == 0 {
+		return nil
+	}
+	r := tryRemoval(ctx, s, candidates)
+	if isInterrupted(r.err) {
+		return r.err
+	}
+	c.isBlockedByAdded = r.err == nil && len(r.fields) > 0
+	return nil
+}
+
+// tryRemoval removes as many of the fields as the server accepts.
+func tryRemoval(ctx context.Context, s *subject, candidates []*plan.AddedField) removal {
+	r := dryRunRemoval(ctx, s, candidates)
+	if isRefusedRemoval(r.err) {
+		return findAcceptedRemoval(ctx, s, candidates)
+	}
+	return r
 }
 
 func listRemovable(s *subject) []*plan.AddedField {

@@ -17,7 +17,10 @@ func recreateBlocked(ctx context.Context, s *subject) error {
 		return nil
 	}
 	if !mayReplace(s.Object, s.planner.Policy) {
-		if !plan.HoldsData(s.Ref.GroupKind()) {
+		switch {
+		case s.comparison.isBlockedByAdded:
+			s.Remedy = plan.RemoveAdded
+		case !plan.HoldsData(s.Ref.GroupKind()):
 			s.Remedy = plan.Recreate
 		}
 		return nil

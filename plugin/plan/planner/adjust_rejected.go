@@ -22,6 +22,9 @@ import (
 const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field can never be updated, " +
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
+// addedInTheWayNote explains a refusal that --remove-added resolves.
+const addedInTheWayNote = "a field that was added by hand blocks the update: use --remove-added"
+
 // claimTemplateNote explains the limits of replacing a StatefulSet.
 const claimTemplateNote = "a new PVC template only applies to new PVCs. A replacement keeps the existing PVCs with their size. " +
 	"To expand one, raise its spec.resources.requests.storage with kubectl edit pvc"
@@ -37,6 +40,10 @@ func blockRejected(ctx context.Context, s *subject) error {
 		s.AwaitsBinding = awaitsBinding(s, apierror.Causes(err))
 		if isRuleDropped(s, err) {
 			s.refusalErr = err
+		}
+		if s.comparison.isBlockedByAdded {
+			s.AddFinding(plan.Note(plan.TypeComparison, "%s", addedInTheWayNote))
+			return nil
 		}
 		if !markImmutable(s.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
 			s.AddFinding(plan.Note(plan.TypeComparison, "%s", updateRefusedNote))
@@ -146,9 +153,12 @@ func overlapsCause(path string, causes []metav1.StatusCause) bool {
 	})
 }
 
-// isPointedAt reports whether a cause names the path or a field below it.
+// isPointedAt reports whether a cause names the path or a field below it. A missing field doesn't count, because a
+// new object needs it too.
 func isPointedAt(path string, causes []metav1.StatusCause) bool {
-	return slices.ContainsFunc(causes, func(c metav1.StatusCause) bool { return isAtOrBelow(c.Field, path) })
+	return slices.ContainsFunc(causes, func(c metav1.StatusCause) bool {
+		return c.Type != metav1.CauseTypeFieldValueRequired && isAtOrBelow(c.Field, path)
+	})
 }
 
 func isAtOrBelow(path, parent string) bool {

@@ -62,6 +62,8 @@ type comparison struct {
 	// refusal, until an adjustment has handled it.
 	result    map[string]any
 	dryRunErr error
+	// isBlockedByAdded is set if the server would accept the update with --remove-added.
+	isBlockedByAdded bool
 	// conflicts are the paths for which the server refuses Helm's apply.
 	conflicts []string
 	// obstacles are removed together with the change.
