@@ -546,7 +546,7 @@ func TestBeginWithoutRights(t *testing.T) {
 		return nil
 	}
 	_, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
-	require.ErrorContains(t, err, `kubectl create namespace tazuna`)
+	require.ErrorContains(t, err, `Let an administrator create it once`)
 	assert.True(t, apierrors.IsForbidden(err))
 	_, err = newStore(f).Begin(t.Context(), Address{Manifest: "m.1"}, "apply")
 	require.ErrorContains(t, err, "manifest name")
