@@ -27,6 +27,9 @@ func (r *Rollback) suggestRetry() (commands, notes []string) {
 	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.compared.Plan).LostImages) > 0 {
 		return nil, nil
 	}
+	if slices.ContainsFunc(p.compared.Plan.Objects, isBlockedWithoutImmutable) {
+		return nil, nil
+	}
 	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
 	if slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Remedy == plan.RemoveAdded }) {
 		notes = append(notes, p.compared.describeAdded())
@@ -48,12 +51,11 @@ func (c *comparison) describeAdded() string {
 		strings.Join(wording.Shorten(names, maxAddedNamed), "\n  ")
 }
 
-// isAdvisable reports whether a retry may add the flag that lifts the refusal of an object. Other flags lose data.
-func isAdvisable(o *plan.Object) bool {
-	if o.Remedy == plan.Recreate {
-		return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Verdict == plan.VerdictImmutable })
-	}
-	return slices.Contains([]plan.Remedy{plan.ForceConflicts, plan.RemoveAdded, plan.Adopt, plan.Prune}, o.Remedy)
+// isBlockedWithoutImmutable reports whether the server refuses an update, perhaps only because of another manager's field.
+// The diff says how to remove that field, which is less harmful than --recreate or half a rollback.
+func isBlockedWithoutImmutable(o *plan.Object) bool {
+	isImmutable := func(d plan.Difference) bool { return d.Verdict == plan.VerdictImmutable }
+	return o.Remedy == plan.Recreate && !slices.ContainsFunc(o.Differences, isImmutable)
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
@@ -73,6 +75,8 @@ func (r *Rollback) findRetryFlags() []string {
 		"--restore-secrets":         r.own.RestoreSecrets || (len(secrets.Restorable) > 0 && !staysWithCurrent),
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
+	// The other remedies lose data.
+	advisable := []plan.Remedy{plan.ForceConflicts, plan.Recreate, plan.RemoveAdded, plan.Adopt, plan.Prune}
 	var wanted, impossible []string
 	for _, o := range p.compared.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
@@ -82,7 +86,7 @@ func (r *Rollback) findRetryFlags() []string {
 		switch {
 		case o.IsRemovedFromFiles():
 			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Plan.MaxPrune == prune.Limit{}
-		case isAdvisable(o):
+		case slices.Contains(advisable, o.Remedy):
 			flags[string(o.Remedy)] = true
 		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:

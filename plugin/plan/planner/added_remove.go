@@ -39,12 +39,9 @@ func removeAdded(ctx context.Context, s *subject) error {
 	if len(candidates) == 0 {
 		return nil
 	}
-	r := tryRemoval(ctx, s, candidates)
-	switch {
-	case apierrors.IsConflict(r.err):
-		return fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
-	case isInterrupted(r.err):
-		return r.err
+	r, err := tryRemoval(ctx, s, candidates)
+	if err != nil {
+		return err
 	}
 	for _, f := range candidates {
 		after := fields.Lookup(r.result, f.At)
@@ -74,21 +71,24 @@ func checkAddedInTheWay(ctx context.Context, s *subject) error {
 	if len(candidates) == 0 {
 		return nil
 	}
-	r := tryRemoval(ctx, s, candidates)
-	if isInterrupted(r.err) {
-		return r.err
-	}
+	r, err := tryRemoval(ctx, s, candidates)
 	c.isBlockedByAdded = r.err == nil && len(r.fields) > 0
-	return nil
+	return err
 }
 
-// tryRemoval removes as many of the fields as the server accepts.
-func tryRemoval(ctx context.Context, s *subject, candidates []*plan.AddedField) removal {
+// tryRemoval removes as many of the fields as the server accepts. Its error ends the comparison of the object.
+func tryRemoval(ctx context.Context, s *subject, candidates []*plan.AddedField) (removal, error) {
 	r := dryRunRemoval(ctx, s, candidates)
 	if isRefusedRemoval(r.err) {
-		return findAcceptedRemoval(ctx, s, candidates)
+		r = findAcceptedRemoval(ctx, s, candidates)
 	}
-	return r
+	switch {
+	case apierrors.IsConflict(r.err):
+		return r, fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
+	case isInterrupted(r.err):
+		return r, r.err
+	}
+	return r, nil
 }
 
 func listRemovable(s *subject) []*plan.AddedField {
