@@ -75,7 +75,7 @@ func (d *display) printResult(r *run.Result) {
 	for _, key := range r.TakenReleases {
 		command := r.Plan.Commands.Kubectl("delete", "secret,configmap", "-n", key.Namespace, "-l", "owner=tazuna,name="+key.Name)
 		env.Note("Took over release %s in namespace %s from Helm.\n"+
-			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
+			"Helm's stored revisions stay, and keep Helm from installing %[1]s again. If you don't need that history, delete the revisions:\n"+
 			"  %[3]s\nTo return to Helm, see %[4]s", key.Name, key.Namespace, command, manual.BackToHelm)
 	}
 	for _, notes := range r.ChartNotes {
