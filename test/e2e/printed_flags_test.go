@@ -28,7 +28,9 @@ func checkClusterFlags(step, output string) error {
 		}
 		for _, match := range printedStep.FindAllStringSubmatch(output, -1) {
 			line := cmp.Or(match[1:]...)
-			if !flag.MatchString(line) && !offlineStep.MatchString(line) && len(strings.Fields(line)) > 2 {
+			isCut := strings.Count(line, "'")%2 == 1 // at an escaped quote of JSON
+			needsFlag := !isCut && !offlineStep.MatchString(line) && len(strings.Fields(line)) > 2
+			if needsFlag && !flag.MatchString(line) {
 				return fmt.Errorf("the printed command %q lacks --%s", line, name)
 			}
 		}
