@@ -157,7 +157,7 @@ func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.
 		Clock:     env.Clock,
 		Masker:    env.Masker(false),
 		Secrets:   set.Secrets,
-		Entries:   func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
+		Entries:   func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, set) },
 		Print:     o.printer(env, printers.NewPalette(colors)),
 		Note:      func(text string) { env.Note("%s", text) },
 		Warn:      env.Warn,
@@ -176,7 +176,7 @@ func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.
 	return err
 }
 
-func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspect.Set) ([]state.Entry, error) {
+func (o *logsOptions) readEntries(ctx context.Context, set *inspect.Set) ([]state.Entry, error) {
 	var entries []state.Entry
 	for _, at := range set.Records {
 		rec, err := set.Read(ctx, at)

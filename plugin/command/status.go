@@ -177,7 +177,7 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if len(found) == 0 && o.object != "" {
-		return o.explainUnknownObject(ctx, env, set)
+		return o.explainUnknownObject(ctx, set)
 	}
 	if !set.Drift { // the overview lists them
 		warnAboutUnchecked(env, found)
@@ -205,7 +205,7 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 	return err
 }
 
-func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, set *inspect.Set) error {
+func (o *statusOptions) explainUnknownObject(ctx context.Context, set *inspect.Set) error {
 	if !strings.Contains(o.object, "/") {
 		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
