@@ -177,7 +177,7 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if len(found) == 0 && o.object != "" {
-		return o.explainUnknownObject(ctx, env, set)
+		return o.explainUnknownObject(ctx, set)
 	}
 	if !set.Drift { // the overview lists them
 		warnAboutUnchecked(env, found)
@@ -205,11 +205,11 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 	return err
 }
 
-func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, set *inspect.Set) error {
+func (o *statusOptions) explainUnknownObject(ctx context.Context, set *inspect.Set) error {
 	if !strings.Contains(o.object, "/") {
 		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
-	overview := o.records.From.SuggestStatus(env.Name)
+	overview := o.records.From.SuggestStatus(set.Commands())
 	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
 	if o.records.From == "" { // the argument may be RELEASE/NAMESPACE
 		release, _, _ := strings.Cut(o.object, "/")

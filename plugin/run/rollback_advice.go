@@ -6,21 +6,56 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// suggestRetry returns the commands for a refused rollback. None helps if it would leave the current image.
-func (r *Rollback) suggestRetry() []string {
+// maxAddedNamed limits the fields in a note.
+const maxAddedNamed = 20
+
+// suggestRetry returns the commands for a refused rollback, and notes about them. None helps if it would leave the current image.
+func (r *Rollback) suggestRetry() (commands, notes []string) {
 	p := r.current
 	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.compared.Plan).LostImages) > 0 {
-		return nil
+		return nil, nil
+	}
+	if slices.ContainsFunc(p.compared.Plan.Objects, isBlockedWithoutImmutable) {
+		return nil, nil
 	}
 	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
-	return r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(retry)
+	if slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Remedy == plan.RemoveAdded }) {
+		notes = append(notes, p.compared.describeAdded())
+	}
+	return r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(retry), notes
+}
+
+// describeAdded names all fields that --remove-added would remove, since that flag applies to every object.
+func (c *comparison) describeAdded() string {
+	var names []string
+	for _, o := range c.Plan.Objects {
+		for _, f := range report.NewAdded(o, o.Masker(c.ws.rules)) {
+			if f.Protected == "" && !f.Removed {
+				names = append(names, o.Ref.Brief()+" "+strings.TrimPrefix(f.Path, "."))
+			}
+		}
+	}
+	return "A field that was added by hand is in the way. --remove-added removes all of these:\n  " +
+		strings.Join(wording.Shorten(names, maxAddedNamed), "\n  ")
+}
+
+// isBlockedWithoutImmutable reports whether the server refuses an update, perhaps only because of another manager's field.
+// The diff says how to remove that field, which is less harmful than --recreate or half a rollback.
+func isBlockedWithoutImmutable(o *plan.Object) bool {
+	isImmutable := func(d plan.Difference) bool { return d.Verdict == plan.VerdictImmutable }
+	return o.Remedy == plan.Recreate && !slices.ContainsFunc(o.Differences, isImmutable)
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
@@ -36,9 +71,12 @@ func (r *Rollback) findRetryFlags() []string {
 		"--prune":                   user.Prune,
 		string(plan.ForceConflicts): user.ForceConflicts,
 		string(plan.Recreate):       user.Recreate,
+		string(plan.RemoveAdded):    ptr.Deref(user.RemoveAdded, false),
 		"--restore-secrets":         r.own.RestoreSecrets || (len(secrets.Restorable) > 0 && !staysWithCurrent),
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
+	// The other remedies lose data.
+	advisable := []plan.Remedy{plan.ForceConflicts, plan.Recreate, plan.RemoveAdded, plan.Adopt, plan.Prune}
 	var wanted, impossible []string
 	for _, o := range p.compared.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
@@ -48,7 +86,7 @@ func (r *Rollback) findRetryFlags() []string {
 		switch {
 		case o.IsRemovedFromFiles():
 			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Plan.MaxPrune == prune.Limit{}
-		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt, o.Remedy == plan.Prune: // the other remedies lose data
+		case slices.Contains(advisable, o.Remedy):
 			flags[string(o.Remedy)] = true
 		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:

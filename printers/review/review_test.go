@@ -198,7 +198,7 @@ func twoManifests(t *testing.T) *report.Plan {
 		{Manifest: "unchanged", APIVersion: "v1", Kind: "Service", Namespace: "shop", Name: "db", Op: plan.OpNone},
 		{
 			Manifest: "shop", APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web", Op: plan.OpUpdate, Before: pod("1", "info"), After: pod("2", "debug"),
-			Notes: []string{"HorizontalPodAutoscaler.autoscaling shop/web sets the replicas: use kubectl describe hpa/web -n shop to see its events"},
+			Notes: []string{"HorizontalPodAutoscaler.autoscaling shop/web sets the replicas: use `kubectl describe hpa/web -n shop` to see its events"},
 		},
 		settings,
 		gateway("shop", "gateway.networking.k8s.io"),

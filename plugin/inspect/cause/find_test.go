@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
@@ -55,7 +56,7 @@ func TestCausesOnARealNode(t *testing.T) {
 			c := findFirst(t, &stub.Reader{Objects: objects}, "")
 			assert.Regexp(t, want.brief, strings.Join(c.Brief, "\n"))
 			assert.Equal(t, want.fault, c.Trouble.Fault.Text)
-			assert.Contains(t, c.Advise(Commands{Plugin: "tazuna"}).Next, want.next)
+			assert.Contains(t, c.Advise(Commands{Builder: shell.Builder{Program: "tazuna"}}).Next, want.next)
 			assert.NotRegexp(t, `event (Started|Pulled|Scaling|Successful|Back[oO]ff|Failed:)`, strings.Join(c.Details, "\n"))
 		})
 	}
@@ -100,7 +101,7 @@ func TestSummaryStartsWithTheMostTellingLine(t *testing.T) {
 	}
 	assert.Equal(t, []string{"exit code 2: panic: boom", "other lines in the log of Pod p:", "  start", "  \terror.go:1"},
 		summarize("start", "panic: boom", "", "\terror.go:1"))
-	assert.Equal(t, "exit code 2: KeyError: 'x'", summarize("Traceback", "KeyError: 'x'", "bye")[0])
+	assert.Equal(t, "exit code 2: KeyError: 'x'", summarize("Traceback", "KeyError: 'x'", "INFO bye")[0])
 	assert.Equal(t, []string{"exit code 2: bye", "in Pod p"}, summarize("bye"))
 	assert.Equal(t, []string{"exit code 2", "in Pod p"}, summarize(" "))
 	trouble.Ending = readiness.KilledByProbe

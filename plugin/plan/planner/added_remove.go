@@ -33,21 +33,15 @@ type removal struct {
 func removeAdded(ctx context.Context, s *subject) error {
 	c := s.comparison
 	if !ptr.Deref(c.policy.RemoveAdded, false) {
-		return nil
+		return checkAddedInTheWay(ctx, s)
 	}
 	candidates := listRemovable(s)
 	if len(candidates) == 0 {
 		return nil
 	}
-	r := dryRunRemoval(ctx, s, candidates)
-	if isRefusedRemoval(r.err) {
-		r = findAcceptedRemoval(ctx, s, candidates)
-	}
-	switch {
-	case apierrors.IsConflict(r.err):
-		return fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
-	case isInterrupted(r.err):
-		return r.err
+	r, err := tryRemoval(ctx, s, candidates)
+	if err != nil {
+		return err
 	}
 	for _, f := range candidates {
 		after := fields.Lookup(r.result, f.At)
@@ -65,6 +59,36 @@ func removeAdded(ctx context.Context, s *subject) error {
 		planRemoval(s, r)
 	}
 	return nil
+}
+
+// checkAddedInTheWay finds out whether the server only refuses the update because of added fields.
+func checkAddedInTheWay(ctx context.Context, s *subject) error {
+	c := s.comparison
+	if !apierrors.IsInvalid(c.dryRunErr) || apierror.MentionsImmutable(c.dryRunErr) {
+		return nil
+	}
+	candidates := listRemovable(s)
+	if len(candidates) == 0 {
+		return nil
+	}
+	r, err := tryRemoval(ctx, s, candidates)
+	c.isBlockedByAdded = r.err == nil && len(r.fields) > 0
+	return err
+}
+
+// tryRemoval removes as many of the fields as the server accepts. Its error ends the comparison of the object.
+func tryRemoval(ctx context.Context, s *subject, candidates []*plan.AddedField) (removal, error) {
+	r := dryRunRemoval(ctx, s, candidates)
+	if isRefusedRemoval(r.err) {
+		r = findAcceptedRemoval(ctx, s, candidates)
+	}
+	switch {
+	case apierrors.IsConflict(r.err):
+		return r, fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
+	case isInterrupted(r.err):
+		return r, r.err
+	}
+	return r, nil
 }
 
 func listRemovable(s *subject) []*plan.AddedField {
