@@ -55,9 +55,7 @@ func (s *Renderings) FindUnusedKeys(ctx context.Context, q KeySearch) []UnusedKe
 	declared := keyTree{}
 	declared.addChart(s.chart.loaded, declared.add(globalKey))
 	declared.addValues(q.Shared)
-	suspects := slice.Filter(declared.findUndeclared(nil, s.request.Values), func(path []string) bool {
-		return q.IsWanted(path) && s.chart.isSuspect(path, s.request.Values, declared, q.Rendered)
-	})
+	suspects := s.listSuspects(q, declared)
 	if len(suspects) == 0 {
 		return nil
 	}
@@ -83,12 +81,28 @@ func (s *Renderings) FindUnusedKeys(ctx context.Context, q KeySearch) []UnusedKe
 	return unused
 }
 
-// isSuspect reports whether an undeclared key is worth a rendering.
+// listSuspects returns the wanted and undeclared keys that are worth a rendering.
+func (s *Renderings) listSuspects(q KeySearch, declared keyTree) [][]string {
+	values := s.request.Values
+	wanted := slice.Filter(declared.findUndeclared(nil, values), q.IsWanted)
+	if len(wanted) == 0 {
+		return nil
+	}
+	printed := fmt.Append(nil, values) // a value may be a template that reads another one
+	return slice.Filter(wanted, func(path []string) bool {
+		return s.chart.isSuspect(path, values, declared, q.Rendered) &&
+			!containsWord(printed, []byte("Values."+strings.Join(path, ".")))
+	})
+}
+
+// isSuspect reports whether an undeclared key sets a value that the chart seems to ignore.
 func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree, rendered []object.Object) bool {
 	name := path[len(path)-1]
 	value := object.Field(values, path...)
 	switch {
 	case value == nil: // it removes a default, perhaps that of another version
+		return false
+	case isEmptyMapping(value):
 		return false
 	case len(path) == 1 && isAnchorHolder(name):
 		return false // the usual places for YAML anchors
@@ -96,10 +110,20 @@ func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree
 		return false
 	}
 	return !isDeclaredElsewhere(c.loaded, path) &&
-		!containsWord(fmt.Append(nil, values), []byte("Values."+strings.Join(path, "."))) &&
 		(len(path) == 1 || !slices.ContainsFunc(rendered, func(o object.Object) bool {
 			return hasEntry(o.Body, name, value)
 		}))
+}
+
+// isEmptyMapping is also true for a mapping of empty mappings. Neither changes a value.
+func isEmptyMapping(value any) bool {
+	mapping, isMapping := value.(map[string]any)
+	for _, inner := range mapping {
+		if !isEmptyMapping(inner) {
+			return false
+		}
+	}
+	return isMapping
 }
 
 func isAnchorHolder(name string) bool {

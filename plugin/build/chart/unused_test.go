@@ -88,7 +88,7 @@ func TestUndeclaredKeyWithoutEffectIsFound(t *testing.T) {
 		"store: {sizes: 2}":                    "store.sizes>store.size",
 		"db: {size: 2}":                        "db>",
 		"global: {registr: b}":                 "global.registr>global.registry",
-		"options: {verbose: false, extra: {}}": "options.extra>",
+		"options: {verbose: false, extra: []}": "options.extra>",
 		"options: {zone: eu, zones: eu}":       "options.zones>",
 		"options: {mode: fast, extra: a}":      "options.extra>",
 	} {
@@ -117,6 +117,27 @@ func TestOrdinaryValuesNeedNoRendering(t *testing.T) {
 store: {size: 2}, global: {team: a}, x-common: {a: 1}, removed: null, own: 1, options: {first: "{{ .Values.own }}"}, cluster: a}`, map[string]any{"cluster": "a"})
 	assert.Empty(t, keys)
 	assert.Zero(t, renderings)
+}
+
+func TestEmptyMappingIsNoUnusedKey(t *testing.T) {
+	keys, renderings := findUnusedKeys(t, "{resources: {}, probes: {liveness: {}}, options: {extra: {}}}", nil)
+	assert.Empty(t, keys)
+	assert.Zero(t, renderings)
+
+	keys, _ = findUnusedKeys(t, "resources: {requests: {}, limits: {cpu: 1}}", nil)
+	assert.Equal(t, []string{"resources>"}, keys)
+}
+
+func TestSearchForUnusedKeysGrowsLinearly(t *testing.T) {
+	countAllocations := func(keys int) float64 {
+		var values strings.Builder
+		values.WriteString("security:\n")
+		for i := range keys {
+			fmt.Fprintf(&values, "  key%d: value\n", i)
+		}
+		return testing.AllocsPerRun(1, func() { findUnusedKeys(t, values.String(), nil) })
+	}
+	assert.Less(t, countAllocations(1000), 13*countAllocations(100))
 }
 
 func TestOneRenderingClearsAllPrintedKeys(t *testing.T) {
