@@ -91,6 +91,13 @@ func classifyError(err error) error {
 	return nil
 }
 
+// isRefusedHead reports whether a registry has refused a HEAD request. That answer has no body, so only a request
+// with another method gets the reason.
+func isRefusedHead(err error) bool {
+	response, ok := errors.AsType[*errcode.ErrorResponse](err)
+	return ok && response.Method == http.MethodHead && response.StatusCode < http.StatusInternalServerError
+}
+
 func kindOfStatus(code int) error {
 	switch code {
 	case http.StatusNotFound:

@@ -80,7 +80,7 @@ func (c *Client) upload(ctx context.Context, to *remote.Repository, p packed, ta
 	for _, b := range p.blobs {
 		err := c.retryTransfer(ctx, func(ctx context.Context) error {
 			there, err := to.Exists(ctx, b.descriptor)
-			if err != nil {
+			if err != nil && !isRefusedHead(err) {
 				return err
 			}
 			if there {

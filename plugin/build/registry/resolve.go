@@ -47,7 +47,8 @@ func (c *Client) source(ctx context.Context, ref Reference) (*source, error) {
 		return nil, err
 	}
 	manifest, err := repository.Resolve(ctx, ref.selector())
-	if err != nil && strings.Contains(err.Error(), noDigestHeader) {
+	lacksDigest := err != nil && strings.Contains(err.Error(), noDigestHeader)
+	if lacksDigest || isRefusedHead(err) {
 		manifest, err = resolveByContent(ctx, repository, ref)
 	}
 	if err != nil {
@@ -62,7 +63,7 @@ func nothing() error { return nil }
 // manifest in a header. These servers are usually proxies.
 const noDigestHeader = `missing required header "Docker-Content-Digest"`
 
-// resolveByContent fetches the manifest to compute its digest.
+// resolveByContent fetches the manifest to compute its digest. Its error has the registry's reason.
 func resolveByContent(ctx context.Context, repository *remote.Repository, ref Reference) (ocispec.Descriptor, error) {
 	manifest, content, err := repository.FetchReference(ctx, ref.selector())
 	if err != nil {
