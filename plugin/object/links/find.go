@@ -32,6 +32,9 @@ type Link struct {
 	source                  map[string]any
 }
 
+// Source returns the body of the object that has the link.
+func (l Link) Source() map[string]any { return l.source }
+
 // Keeps reports whether the link keeps its target from being deleted.
 func (l Link) Keeps() bool { return !l.IsOptional && l.CanKeep(l.Target.GroupKind()) }
 

@@ -56,6 +56,7 @@ const (
 	AsScaled  // an autoscaler sets its replicas
 	AsBackend // of an Ingress or a route
 	AsCertificate
+	AsAllowedPort // of a NetworkPolicy
 )
 
 // IsOfPod reports whether the source is a Pod or a Pod template.

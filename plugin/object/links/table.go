@@ -242,6 +242,7 @@ func listPolicyRows() []*Row {
 			SelectorAt: "spec.podSelector",
 			PortAt:     "port",
 			Purpose:    "an allowed port",
+			Use:        AsAllowedPort,
 			unless:     hasField("endPort"),
 		},
 		{

@@ -26,6 +26,8 @@ type linkSearch struct {
 	resolved       map[moment]map[linkKey]resolution
 	selectable     cluster.Cache[links.Scope, map[moment]*view.Backends]
 	plannedTargets func() map[links.Scope][]object.Ref
+	// oldTargets are the objects that the old files of a comparison rely on.
+	oldTargets func() sets.Set[object.Ref]
 	// failures are the requests without an answer. suspect is the first change that needed a request.
 	failures []error
 	suspect  *view.Change
@@ -39,7 +41,21 @@ func newLinkSearch(w *world) *linkSearch {
 		plannedTargets: sync.OnceValue(func() map[links.Scope][]object.Ref {
 			return view.IndexByList(w.ListPlanned(), asTarget)
 		}),
+		oldTargets: sync.OnceValue(func() sets.Set[object.Ref] { return listRequiredTargets(w.ListAllKnown()) }),
 	}
+}
+
+// listRequiredTargets returns the objects that some sources name in links that aren't optional.
+func listRequiredTargets(sources view.Bodies) sets.Set[object.Ref] {
+	targets := sets.New[object.Ref]()
+	for ref, body := range sources {
+		for _, l := range links.Find(ref, body) {
+			if !l.IsOptional {
+				targets.Insert(l.Target)
+			}
+		}
+	}
+	return targets
 }
 
 // hasFailed notes the error of a request. A comparison of files goes on with the objects of the files.
@@ -170,6 +186,9 @@ func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, cau
 	if !before.works || (after.isMissing && s.mayAppear(pair, before.targets[0])) {
 		return "", nil
 	}
+	if pair.after.Use == links.AsAllowedPort && allowsSuccessors(pair, before.targets, after.targets) {
+		return "", nil
+	}
 	return after.lack, before.listChanges()
 }
 
@@ -189,8 +208,8 @@ func (s *linkSearch) mayAppear(pair linkPair, old view.Backend) bool {
 		return true
 	case o != nil:
 		return false
-	case s.comparesFiles && s.leavesOldTarget(pair, l):
-		return true // the files now rely on an object of the cluster
+	case s.comparesFiles && (s.leavesOldTarget(pair, l) || s.oldTargets().Has(l.Target)):
+		return true // the files rely on an object of the cluster
 	}
 	return l.Target.Group == "" && s.creators.mayCreate(need{ref: l.Target}, nil, true)
 }

@@ -144,6 +144,57 @@ func TestBrokenLinks(t *testing.T) {
 	})
 }
 
+func TestFilesMayMoveToAnObjectThatTheyAlreadyReliedOn(t *testing.T) {
+	const own = "{name: A, valueFrom: {secretKeyRef: {name: own, key: k}}}"
+	const outside = "{name: B, valueFrom: {secretKeyRef: {name: vault, key: b}}}"
+	const secret = "Secret own data: {k: dg==}\n"
+	move := func(files string, want ...string) scenario {
+		return scenario{files: secret + files, edits: texts("name: own", "name: vault"), comparesFiles: true, want: want}
+	}
+	user := web("Deployment", "env: ["+own+"]", "")
+	const missing = "warning Deployment n/web loses a variable: the files have no Secret vault"
+	checkScenarios(t, "broken-link", map[string]scenario{
+		"the same workload":    move(web("Deployment", "env: ["+own+", "+outside+"]", "")),
+		"another object":       move(user + "Ingress i spec: {tls: [{secretName: vault}]}"),
+		"unknown before":       move(user, missing),
+		"in another namespace": move(user+"Ingress i meta: {namespace: other}, spec: {tls: [{secretName: vault}]}", missing),
+		"optional before":      move(web("Deployment", "env: ["+own+"], envFrom: [{secretRef: {name: vault, optional: true}}]", ""), missing),
+	})
+}
+
+func TestPolicyMayAllowTheOldAndTheNewPort(t *testing.T) {
+	const named, unnamed = "{name: http, containerPort: 8080}", "{containerPort: 8080}"
+	const peers, otherPeers = "from: [{ipBlock: {cidr: 10.0.0.0/8}}]", "from: [{ipBlock: {cidr: 10.1.0.0/16}}]"
+	const lost = "warning NetworkPolicy n/p loses an allowed port: no selected Pod declares port 8080"
+	files := func(port string) string {
+		return web("Deployment", "ports: ["+port+", {name: metrics, containerPort: 9100}]", "") +
+			"NetworkPolicy p spec: {podSelector: {}, ingress: [{" + peers + ", ports: [{port: 9100}, {port: 8080}]}]}"
+	}
+	move := func(port, addition string, want ...string) scenario {
+		edits := texts("containerPort: 8080", "containerPort: 9000", "{port: 8080}", "{port: 8080}"+addition)
+		return scenario{files: files(port), edits: edits, want: want}
+	}
+	checkScenarios(t, "broken-link", map[string]scenario{
+		"by number":          move(named, ", {port: 9000}"),
+		"by name":            move(named, ", {port: http}"),
+		"by range":           move(named, ", {port: 8900, endPort: 9050}"),
+		"without a name":     move(unnamed, ", {port: 9000}"),
+		"in a second rule":   move(named, "]}, {"+peers+", ports: [{port: 9000}"),
+		"for all peers":      move(named, "]}, {ports: [{port: 9000}"),
+		"for other peers":    move(named, "]}, {"+otherPeers+", ports: [{port: 9000}", lost),
+		"forgotten":          move(named, "", lost),
+		"forgotten, unnamed": move(unnamed, "", lost),
+		"another port":       move(named, ", {port: 9001}", lost),
+		"another protocol":   move(named, ", {port: 9000, protocol: UDP}", lost),
+		"only removed":       {files: files(named), edits: texts(named+", ", "")},
+		"only a further port is allowed": {
+			files: files(named),
+			edits: texts("containerPort: 8080", "containerPort: 9000}, {containerPort: 9200", "{port: 8080}", "{port: 8080}, {port: 9200}"),
+			want:  texts(lost),
+		},
+	})
+}
+
 func TestCertManagerProvidesTheCertificateOfAListenerSet(t *testing.T) {
 	checkScenarios(t, "broken-link", map[string]scenario{"renamed": {
 		files: "Secret old\nListenerSet l meta: {annotations: {cert-manager.io/issuer: a}}, spec: {listeners: [{tls: {certificateRefs: [{name: old}]}}]}",
