@@ -66,7 +66,7 @@ func (n *node) readBlob() (stored, data []byte, err error) {
 		data, err = os.ReadFile(filepath.Join(dir, "lfs", "objects", pointer[2], pointer[3], pointer[1]))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		err = errNotInClone
+		err = r.newMissingLFSError()
 	}
 	return stored, data, err
 }

@@ -157,12 +157,14 @@ func (t *Tree) enterSubmodule(dir *node) error {
 		return nil
 	}
 	if !isRepository(dir.path) {
-		return errNotInClone
+		return errors.New("it was a submodule, and this clone lacks its repository: " +
+			"check out the old revision in another directory, and use --against")
 	}
 	r, err := findRepository(dir.repository.ctx, dir.path)
 	if err != nil {
 		return err
 	}
+	r.commit = dir.id
 	dir.repository = r
 	dir.name = ""
 	dir.isSubmodule = false

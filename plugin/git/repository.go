@@ -22,6 +22,8 @@ type repository struct {
 	ctx  context.Context //nolint:containedctx // the methods of a file system have no context
 	root string
 	env  []string
+	// commit is the complete hash of the revision in this repository.
+	commit string
 	// batches are the running commands, by their name.
 	batches map[string]*batch
 }
@@ -145,14 +147,12 @@ func (r *repository) stop(name string) error {
 	return errors.Join(b.in.Close(), b.cmd.Wait())
 }
 
-var errNotInClone = errors.New("its old content isn't in this clone: fetch it first")
-
 func (r *repository) readObject(id string) ([]byte, error) {
 	head, err := r.ask(id+"\n", 1, "cat-file", "--batch")
 	var size int
 	_, parseErr := fmt.Sscan(strings.Join(head, ""), new(string), new(string), &size)
 	if err != nil || parseErr != nil {
-		return nil, errNotInClone // in a partial clone, git exits instead of answering
+		return nil, r.newMissingObjectError() // in a partial clone, git exits instead of answering
 	}
 	data := make([]byte, size+1)
 	_, err = io.ReadFull(r.batches["cat-file"].out, data)

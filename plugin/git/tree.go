@@ -47,7 +47,8 @@ func Open(ctx context.Context, path, ref string) (*Tree, error) {
 	if err != nil {
 		return t, err
 	}
-	t.root.id, err = r.readLine("rev-parse", t.Commit)
+	r.commit, err = r.readLine("rev-parse", t.Commit)
+	t.root.id = r.commit
 	return t, err
 }
 

@@ -67,7 +67,7 @@ func TestTreeReadsTheRevisionInEverySetUp(t *testing.T) {
 		"committed CRLF":             {script: old + `printf 'old\r\n' >a/file; commit`},
 		"filter":                     {script: "echo 'file filter=up' >.gitattributes; git config filter.up.clean 'tr a-z A-Z'; git config filter.up.smudge 'tr A-Z a-z'\n" + old + edit},
 		"LFS with its object":        {script: pointer + edit + "mkdir -p .git/lfs/objects/00/00; echo old >.git/lfs/objects/00/00/$id"},
-		"LFS without its object":     {script: pointer + edit, want: unfetched},
+		"LFS without its object":     {script: pointer + edit, want: unfetched + `: run .git .*lfs fetch origin \w{40}`},
 		"changed link":               {script: "mkdir b c; ln -s b a\n" + old + "rm a; ln -s c a\n" + edit},
 		"absolute link":              {script: "mkdir b; ln -s $PWD/b a\n" + old + edit},
 		"outside":                    {script: "mkdir a; echo old >a/file; git init -q work; cd work; ln -s ../a a\n" + other + other, want: "^old\nshared$"},
@@ -86,6 +86,31 @@ func TestTreeReadsTheRevisionInEverySetUp(t *testing.T) {
 				t.Setenv(key, value)
 			}
 			assert.Regexp(t, cmp.Or(c.want, "^old\n$"), readOldFile(t, dir))
+		})
+	}
+}
+
+func TestAdvisedCommandFetchesTheOldContent(t *testing.T) {
+	const (
+		commits = "git config uploadpack.allowFilter true; mkdir a; echo old >a/file; commit; echo new >a/file; commit\n"
+		module  = "git init -q a; (cd a; echo old >file; commit); commit; (cd a; echo new >file; commit); commit\n"
+		clone   = "git clone -q file://$PWD work "
+	)
+	for name, script := range map[string]string{
+		"without blobs":     commits + clone + "--filter=blob:none",
+		"without trees":     commits + clone + "--filter=tree:0",
+		"shallow too":       commits + clone + "--filter=blob:none --depth 2",
+		"sparse":            commits + clone + "--filter=blob:none --sparse",
+		"another remote":    commits + clone + "--filter=blob:none --origin upstream",
+		"shallow submodule": module + clone + "; git clone -q --depth 1 file://$PWD/a work/a",
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := filepath.Join(newRepository(t, script), "work")
+			parts := strings.Split(readOldFile(t, dir), "`")
+			require.Len(t, parts, 3)
+			out, err := exec.CommandContext(t.Context(), "sh", "-c", parts[1]).CombinedOutput()
+			require.NoError(t, err, string(out))
+			assert.Equal(t, "old\n", readOldFile(t, dir))
 		})
 	}
 }
