@@ -2,7 +2,14 @@ package host
 
 import (
 	"net/url"
+	"strings"
 )
+
+// IsCI reports whether a CI system runs this program. Some of them give it a terminal, and store all its output.
+func IsCI(getenv func(string) string) bool {
+	value := strings.ToLower(getenv("CI"))
+	return value != "" && value != "false" && value != "0"
+}
 
 // FindJobURL returns the address of the CI job that runs this program, without credentials.
 func FindJobURL(getenv func(string) string) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -34,7 +35,7 @@ type progressOptions struct {
 
 func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
 	flags.For(cmd).StringVar(&o.progress, "progress", ProgressAuto,
-		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)",
+		"Progress display: table (redrawn), lines, none, auto (table on a terminal outside of CI, otherwise lines)",
 		flags.Output, flags.NotInUndo)
 	flag := cmd.Flags().Lookup("output")
 	if flag != nil {
@@ -89,13 +90,13 @@ func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, 
 	return w, nil
 }
 
-// drawsTable reports whether to draw a table. The default is a table on a terminal,
+// drawsTable reports whether to draw a table. The default is a table on a terminal outside of CI,
 // unless the log of the libraries is printed there too.
 func (o *progressOptions) drawsTable(env *cli.Env) bool {
 	if o.progress == progressTable {
 		return true
 	}
-	return o.progress == ProgressAuto && env.Redraws(env.ErrOut)
+	return o.progress == ProgressAuto && env.Redraws(env.ErrOut) && !host.IsCI(env.Getenv)
 }
 
 // receive displays an event of package apply.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -15,7 +16,8 @@ import (
 // Start plans a run, shows it, asks and executes it. It also returns an error if events are
 // missing in the stream on stdout.
 func (o *Options) Start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (run.Run, error)) error {
-	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
+	isStored := !cli.IsTerminal(env.ErrOut) || host.IsCI(env.Getenv) // a stored log could keep a token for ever
+	isWatched := !isStored && o.progress.progress != progressNone
 	o.Run.StreamsEvents = o.View.Output.Value == views.OutputEvents
 	o.Run.FollowsHookLogs = o.logs != nil && o.Run.Apply.CollectLogs && (o.logs.Changed || isWatched)
 	defer cli.DelayGC()()
