@@ -244,6 +244,7 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	}
 	if err == nil {
 		w.confirmUnchanged(ctx, p.compared, tx, describe)
+		w.storeDroppedOverrides(ctx, p, tx, describe)
 		err = p.compared.renameMovedInstallations(ctx)
 	}
 	return tx, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
@@ -259,7 +260,7 @@ func finishApply(ctx context.Context, w *writer, p *Planned) error {
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 
-// finishUnchangedApply ends an apply that has nothing to write. It still runs the tests of the tazuna.yaml.
+// finishUnchangedApply ends an apply that has no object to write. It still runs the tests of the tazuna.yaml.
 func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe describer) error {
 	w.dropUnchangedSecrets(ctx, p.compared, nil)
 	if err := w.judgeUnchanged(p.Plan); err != nil {
@@ -270,5 +271,6 @@ func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe d
 		return err
 	}
 	w.confirmUnchanged(ctx, p.compared, &transaction{}, describe)
+	w.storeDroppedOverrides(ctx, p, &transaction{}, describe)
 	return nil
 }

@@ -87,7 +87,7 @@ func Unknown(rec *state.Record, readErr error) Overrides {
 // describeRecord returns what is known without a history. A record has only the names of its last run's overrides.
 func describeRecord(rec *state.Record, reasonErr error) Overrides {
 	found := Overrides{ByName: map[string]Deployed{}, Result: history.DescribeLastRun(rec).Result}
-	if found.Result != history.Done || rec.LastRun.RecordOnly {
+	if !namesAllOverrides(rec) {
 		found.ReadErr = reasonErr
 	}
 	for _, name := range rec.LastRun.Overrides {
@@ -97,6 +97,13 @@ func describeRecord(rec *state.Record, reasonErr error) Overrides {
 		}
 	}
 	return found
+}
+
+// namesAllOverrides reports whether the objects of a record have no other overrides than its last run. An apply has
+// compared them with its files, even if it has only written the record.
+func namesAllOverrides(rec *state.Record) bool {
+	last := rec.LastRun
+	return history.DescribeLastRun(rec).Result == history.Done && (!last.RecordOnly || last.Operation == "apply")
 }
 
 func newTimeline(past *history.History) timeline {

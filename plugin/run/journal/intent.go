@@ -80,8 +80,8 @@ func (it *Intent) SetCommit(c Commit) {
 	it.Revision.Settings.CommitTime = c.Time
 }
 
-// newOrigin returns the link from the record to the files of the run.
-func (it *Intent) newOrigin() state.Origin {
+// NewOrigin returns the link from the record to the files of the run.
+func (it *Intent) NewOrigin() state.Origin {
 	var names []string
 	for _, o := range it.Revision.Overrides {
 		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())

@@ -203,7 +203,7 @@ func (j *Journal) beginRevision(ctx context.Context, manifest string, it *Intent
 func (j *Journal) announce(intents map[string]*Intent) {
 	written := j.run.Plan.FindWrittenManifests()
 	for name, session := range j.run.Sessions {
-		origin := intents[name].newOrigin()
+		origin := intents[name].NewOrigin()
 		origin.Username = j.run.Username
 		if past, ok := j.histories[name]; ok {
 			origin.Revision = past.Number()

@@ -32,6 +32,11 @@ type Overrides struct {
 	KnownImages sets.Set[string]
 }
 
+// HasMissing reports whether this run lacks an override that the record names, or has hashes of.
+func (o Overrides) HasMissing() bool {
+	return len(override.FindMissing(o.LastRun.Overrides, o.Given)) > 0 || len(o.ChangedKeys) > 0
+}
+
 // WarnAboutDropped returns findings about the overrides of the last run that this run lacks.
 func (o Overrides) WarnAboutDropped() (findings plan.Findings) {
 	dropped := o.findDropped()
