@@ -164,18 +164,18 @@ func (l *lister) list(dir string) error {
 }
 
 func (l *lister) visitEntry(path string) error {
-	if !l.recursive && !hasObjectSuffix(path) {
+	if !l.recursive && !HasObjectSuffix(path) {
 		return nil
 	}
 	info, err := l.tree.Stat(path)
 	switch {
-	case err != nil && !hasObjectSuffix(path):
+	case err != nil && !HasObjectSuffix(path):
 		return nil // a dangling link to a file that would be skipped
 	case err != nil:
 		return err
 	case info.IsDir() && l.recursive:
 		return l.list(path)
-	case info.IsDir() || !hasObjectSuffix(path):
+	case info.IsDir() || !HasObjectSuffix(path):
 		return nil
 	case !info.Mode().IsRegular(): // reading a pipe would block
 		return notAFile(path)
@@ -197,9 +197,9 @@ func notAFile(path string) error {
 	return fmt.Errorf("%s is a pipe, a socket or a device: wanted a file", path)
 }
 
-// hasObjectSuffix reports whether the file extension is one that is read from a
+// HasObjectSuffix reports whether the file extension is one that is read from a
 // directory.
-func hasObjectSuffix(path string) bool {
+func HasObjectSuffix(path string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))
 }
 

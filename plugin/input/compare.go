@@ -22,10 +22,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// unknownWithoutCluster ends the first note of every comparison.
-const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, the server's defaults and validation, what --prune would delete, " +
-	"and the effects that depend on live objects (endpoints, volumes, missing references, refused Pods)"
-
 // Compare builds a source and its baseline, and plans the changes between them without a cluster.
 // The effects are those of the selected objects.
 func (loader *Loader) Compare(
@@ -136,11 +132,7 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 
 // compare plans the changes from the baseline's objects to the desired ones.
 func (b *baseline) compare(desired, old side) *plan.Plan {
-	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s",
-		b.name, unknownWithoutCluster)}, b.notes...)
-	if desired.hasCharts || old.hasCharts {
-		notes = append(notes, "charts are rendered as a first installation with Helm's default APIs. Random values and times are constants")
-	}
+	var notes []string
 	var pairs planner.Pairs
 	if b.pairing != pairByName {
 		pairs = planner.PairAcrossNamespaces(desired.manifests, old.manifests)
@@ -168,6 +160,7 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 			}
 		}
 	}
+	out.Findings.Add(b.listNotes(desired.hasCharts || old.hasCharts)...)
 	out.Findings.AddEach(plan.SeverityInfo, plan.TypeComparison, append(notes, note...))
 	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)
 	out.Findings.Add(desired.remarks...)

@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Baseline describes how the old side of a comparison differs from the source. Its fields combine.
@@ -53,7 +52,7 @@ type baseline struct {
 	// revision is nil for the work tree.
 	revision        *git.Tree
 	notes, warnings []string
-	// shared are the files of --values that git doesn't track.
+	// shared are the files that both sides read, because git doesn't track them.
 	shared []string
 }
 
@@ -174,9 +173,6 @@ func (b *baseline) noteIfNew(path string) (isNew bool) {
 	return isNew
 }
 
-// maxSharedNames limits the files in a note.
-const maxSharedNames = 10
-
 // checkRevision returns the error that ends a comparison. A mistake in the files of a revision is only a
 // warning, because the branch may repair it.
 func (b *baseline) checkRevision(ctx context.Context, old side, buildErr error) error {
@@ -194,9 +190,6 @@ func (b *baseline) checkRevision(ctx context.Context, old side, buildErr error) 
 		if _, err := os.Stat(path); err == nil { // otherwise it was a download
 			b.shared = append(b.shared, b.nameFile(path))
 		}
-	}
-	if len(b.shared) > 0 {
-		b.notes = append(b.notes, "the same on both sides, because git doesn't track them: "+wording.List(b.shared, maxSharedNames))
 	}
 	if buildErr == nil || build.IsUnavailable(buildErr) {
 		return buildErr

@@ -64,6 +64,9 @@ type Finding struct {
 	// ShortMessage instead of Message. It has only the part that concerns this run, and may be empty.
 	IsStanding   bool   `json:"-"`
 	ShortMessage string `json:"-"`
+	// IsDisclaimer is set for a limit of every comparison without a cluster. Without --explain, the changes view and the
+	// comment end with the ShortMessage of the first one instead.
+	IsDisclaimer bool `json:"-"`
 	// Sources are the objects whose values Message may quote. A report doesn't have them.
 	Sources []*Object `json:"-"`
 }

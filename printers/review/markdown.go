@@ -58,8 +58,13 @@ func Markdown(r *report.Plan, options printers.Options) error {
 		return err
 	}
 	unfold(folds)
+	foot := ""
+	if r.Disclaimer != "" {
+		foot = "<p>" + html.EscapeString(printers.CleanCell(r.Disclaimer)) + "</p>\n\n"
+	}
+	room := printers.MaxCommentBytes/max(o.Parts, 1) - markdownReserve - len(head) - len(foot)
 	p := printers.NewPrinter(options)
-	p.Write(head + fitFolds(folds, max(0, printers.MaxCommentBytes/max(o.Parts, 1)-markdownReserve-len(head))))
+	p.Write(head + fitFolds(folds, max(0, room)) + foot)
 	return p.Flush()
 }
 

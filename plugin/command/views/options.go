@@ -121,6 +121,9 @@ func (o *Options) write(ctx context.Context, env *cli.Env, r *report.Plan) error
 		r = new(*r)
 		r.SetRemarks(slice.Reject(r.Remarks, func(f plan.Finding) bool { return f.HasHookDiff }))
 	}
+	if o.shortensDisclaimer(env) {
+		r = r.WithShortDisclaimer()
+	}
 	o.PrintMessages(env, r)
 	if o.isForPeople() {
 		r = o.SelectDetails(r)
@@ -165,6 +168,12 @@ func (o *Options) showsHookEvents(env *cli.Env) bool {
 		return false
 	}
 	return o.reviews(env) || !o.IsBrief(env)
+}
+
+// shortensDisclaimer reports whether the output is the changes view or a comment, without --explain.
+func (o *Options) shortensDisclaimer(env *cli.Env) bool {
+	isChanges := o.Output.Format() == nil && IsChanges(env, o.Name) && !o.usesExternalDiff(env)
+	return !o.explain && (isChanges || o.Output.Value == OutputMarkdown)
 }
 
 func (o *Options) usesExternalDiff(env *cli.Env) bool {

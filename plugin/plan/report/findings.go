@@ -70,6 +70,19 @@ func (r *Plan) WithoutDetails() *Plan {
 	return &out
 }
 
+// WithShortDisclaimer returns the report with one line in place of the remarks that are disclaimers.
+func (r *Plan) WithShortDisclaimer() *Plan {
+	isDisclaimer := func(f plan.Finding) bool { return f.IsDisclaimer }
+	first := slices.IndexFunc(r.Remarks, isDisclaimer)
+	if first < 0 {
+		return r
+	}
+	out := *r
+	out.Disclaimer = r.Remarks[first].ShortMessage
+	out.SetRemarks(slice.Reject(r.Remarks, isDisclaimer))
+	return &out
+}
+
 func (o *Object) setFindings(findings plan.Findings) {
 	o.findings = findings
 	o.Notes = findings.Messages()

@@ -44,6 +44,8 @@ type Plan struct {
 	FailOn []string `json:"-"`
 	// AddedRemedy names what removes the fields that were added by hand, if --remove-added doesn't.
 	AddedRemedy string `json:"-"`
+	// Disclaimer is the last line of a review, or "". WithShortDisclaimer sets it.
+	Disclaimer string `json:"-"`
 	// hasOtherDifference is set if a finding counts as a difference.
 	hasOtherDifference bool
 }
