@@ -70,6 +70,6 @@ func TestSelectionKeepsTheOverridesOfTheLastRun(t *testing.T) {
 	} {
 		it := NewIntent(&plan.Plan{Omitted: []*plan.Object{newChange("a", omitted)}}, m, state.RunInfo{}, mask.Hasher{})
 		it.Revision.Overrides = []history.Override{{Flag: override.FlagImage, Key: "web"}}
-		assert.Equal(t, want, it.newOrigin().Overrides)
+		assert.Equal(t, want, it.NewOrigin().Overrides)
 	}
 }
