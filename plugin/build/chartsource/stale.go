@@ -110,17 +110,17 @@ func (w wantedVersion) allows(version string) bool {
 
 func (w wantedVersion) describeMismatch(directory string, found []string) string {
 	source := "Chart.yaml"
-	command := shell.NewCommand("helm dependency update", directory)
+	verb := "update"
 	if w.isLocked {
 		source = "the lock file"
-		command = shell.NewCommand("helm dependency build", directory)
+		verb = "build"
 	}
-	step := "delete the copy, or run `" + command.String() + "`"
+	step := "delete the copy, or run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
 	switch {
 	case w.Repository == "" || isLocal(w.Dependency): // the copy may be the only one
 		step = "replace the copy"
 	case w.hasStaleLock:
-		step = "run `" + command.String() + "`"
+		step = "run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
 	}
 	return fmt.Sprintf("dependency %s comes from a copy of version %s in charts/, but %s has %s: %s",
 		w.Name, wording.List(found, maxListedVersions), source, w.Version, step)
