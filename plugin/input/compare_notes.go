@@ -29,11 +29,14 @@ func (b *baseline) listNotes(hasCharts bool) (notes plan.Findings) {
 }
 
 func (b *baseline) describeLimits(hasCharts bool) plan.Finding {
-	const unchecked = ", without a cluster. Not checked: drift, conflicts, immutable fields"
-	note := plan.Note(plan.TypeComparison, "compared with %s%s, the server's defaults and validation, what --prune would delete, "+
+	const unchecked = " without a cluster. Not checked: drift, conflicts, immutable fields"
+	note := plan.Note(plan.TypeComparison, "compared with %s,%s, the server's defaults and validation, what --prune would delete, "+
 		"and the effects that depend on live objects (endpoints, volumes, missing references, refused Pods)", b.name, unchecked)
 	note.IsDisclaimer = true
-	note.ShortMessage = "Compared with " + b.name + unchecked
+	note.ShortMessage = "Compared with " + b.name + "," + unchecked
+	if b.hasFiles { // their paths are on the command line, and would take further rows
+		note.ShortMessage = "Compared" + unchecked
+	}
 	if hasCharts {
 		note.ShortMessage += ", upgrades of charts"
 	}

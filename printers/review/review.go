@@ -98,7 +98,7 @@ func (o layout) printReview(r *report.Plan, groups []group, notes []string) erro
 	o.printEffects(p, o.effects)
 	printClosing(p, closing(r), r.Context)
 	if r.Disclaimer != "" {
-		o.printNotes(p, []string{printers.CleanCell(r.Disclaimer)})
+		p.Line(printers.Paint(p.Paint.Comment, o.Fit(printers.CleanCell(r.Disclaimer), 0)))
 	}
 	return p.Flush()
 }
