@@ -18,9 +18,9 @@ const (
 	maxPortDigits = 5
 )
 
-// Tracker finds the secrets of one application that no schema marks: the values with secret names, and the values of
-// hooks that reach a Secret. It remembers them after they have changed. It is safe for concurrent use, and a nil
-// *Tracker finds nothing.
+// Tracker finds the secrets of one application that no schema marks: the values with secret names, the values of
+// hooks that reach a Secret, and the values that templates read from Secrets. It remembers them after they have
+// changed. It is safe for concurrent use, and a nil *Tracker finds nothing.
 type Tracker struct {
 	mu sync.Mutex
 	// ownNames and renderedNames are printed anyway, so their parts aren't secrets.
@@ -29,7 +29,9 @@ type Tracker struct {
 	paths sets.Set[string]
 	// texts are the secrets, the most recently seen first.
 	texts []string
-	// compile returns the matcher for texts.
+	// lookups are the secrets that templates have read, in the same order.
+	lookups []string
+	// compile returns the matcher for texts and lookups.
 	compile func() *Secrets
 }
 
@@ -68,18 +70,29 @@ func (t *Tracker) NoteValues(all ...map[string]any) {
 			return text
 		})
 	}
-	t.remember(sortedSet(found))
+	t.remember(&t.texts, sortedSet(found))
 }
 
-func (t *Tracker) remember(current []string) {
-	hasNew := !sets.New(t.texts...).HasAll(current...)
-	earlier := slice.Reject(t.texts, sets.New(current...).Has)
-	t.texts = current
+// NoteLookups adds the secrets that one rendering has read, see [FindInLookups].
+func (t *Tracker) NoteLookups(values []string) {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.remember(&t.lookups, slices.Clone(values))
+}
+
+// remember moves the current secrets to the start of a list, and drops its oldest ones if it grows too large.
+func (t *Tracker) remember(known *[]string, current []string) {
+	hasNew := !sets.New(*known...).HasAll(current...)
+	earlier := slice.Reject(*known, sets.New(current...).Has)
+	*known = current
 	size := 0
 	for _, text := range earlier {
 		if !hasNew || size+len(text) <= maxEarlierBytes {
 			size += len(text)
-			t.texts = append(t.texts, text)
+			*known = append(*known, text)
 		}
 	}
 	if hasNew {
@@ -136,7 +149,10 @@ func (t *Tracker) addPaths(bodies []map[string]any, values map[string]any, isCan
 }
 
 func (t *Tracker) resetMatcher() {
-	t.compile = sync.OnceValue(func() *Secrets { return t.compileWithPieces(t.texts) })
+	t.compile = sync.OnceValue(func() *Secrets {
+		lookups := Default().With(AsSecret(t.lookups))
+		return t.compileWithPieces(t.texts).With(lookups.Secrets)
+	})
 }
 
 // compileWithPieces also finds the lines of a text, which a template may indent.

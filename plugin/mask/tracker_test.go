@@ -80,3 +80,11 @@ func TestTrackerDropsTheOldestSecretsFirst(t *testing.T) {
 	assert.True(t, secrets.In(newToken(90)))
 	assert.False(t, secrets.In(newToken(0)))
 }
+
+func TestTrackerRemembersLookups(t *testing.T) {
+	tracker := NewTracker()
+	tracker.NoteLookups([]string{"before-rotation"})
+	tracker.NoteLookups([]string{"after-rotation"})
+	tracker.NoteValues(map[string]any{"password": strings.Repeat("x", maxEarlierBytes)})
+	assert.Equal(t, "<hidden>, <hidden>", tracker.AddTo(Default()).Scrub("before-rotation, after-rotation"))
+}

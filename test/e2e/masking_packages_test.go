@@ -21,8 +21,8 @@ import (
 
 // TestPackagesMasking puts random secrets wherever an application or its repository can have one.
 // It causes successes and all kinds of failures, and searches for the secrets in all output, logs,
-// answers and stored objects of the controller. TAZUNA_TEST_MASKING (a duration) sets the time for
-// more rounds, and TAZUNA_TEST_SEED changes the secrets.
+// answers and stored objects of the controller and of "packages dev". TAZUNA_TEST_MASKING (a duration)
+// sets the time for more rounds, and TAZUNA_TEST_SEED changes the secrets.
 func TestPackagesMasking(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t).startOwn(t)
@@ -60,6 +60,7 @@ func (w *packagesMasking) run(t *testing.T) {
 	for _, name := range names {
 		w.write(t, name)
 	}
+	w.rotateLookedUp(t)
 	stop := w.controller(t)
 	w.repositories(t)
 	for _, name := range names {
@@ -83,6 +84,7 @@ func (w *packagesMasking) run(t *testing.T) {
 	require.Contains(t, string(said), "hook output")
 	w.clean(t, "the log of the controller", string(said))
 	w.onTheDisk(t)
+	w.runDev(t)
 	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
 }
 
@@ -201,6 +203,7 @@ func (w *packagesMasking) write(t *testing.T, name string) {
 	case "good":
 		files["hooks/h.sh"] = w.hook(name, "beforeHelm: 1\nafterDeleteHelm: 1", key+secret(made))
 		files["hooks/unmarked.sh"] = w.newUnmarkedHook()
+		files["templates/lookup.yaml"] = lookupTemplate
 	case "fails":
 		files["hooks/h.sh"] = w.hook(name, "beforeHelm: 1", secret(made)+"exit 1")
 	case "template":
@@ -223,12 +226,22 @@ func (w *packagesMasking) write(t *testing.T, name string) {
 // controller runs a controller until stop is called.
 func (w *packagesMasking) controller(t *testing.T) (stop func()) {
 	t.Helper()
-	log, err := os.Create(w.log)
-	require.NoError(t, err)
 	args := []string{"packages", "controller", "--packages-dir", filepath.Join(w.home, "bundles"), "--log-level", "debug", "--log-format", "json"}
 	if w.socket != "" { // otherwise it uses the default socket
 		args = append(args, "--socket", w.socket, "--namespaces", w.namespace)
 	}
+	stop = w.start(t, w.log, args...)
+	require.Eventually(t, func() bool {
+		return w.site.run(t, w.env(), "kubectl", "get", "applications,packagerepositories").code == 0
+	}, patienceOfPackages, waitPause, "the kinds are not served")
+	return stop
+}
+
+// start runs the plugin until stop is called, and writes its output to a file.
+func (w *packagesMasking) start(t *testing.T, file string, args ...string) (stop func()) {
+	t.Helper()
+	log, err := os.Create(file)
+	require.NoError(t, err)
 	command := exec.CommandContext(t.Context(), filepath.Join(w.bin, "kubectl-tazuna"), args...)
 	command.Env = append(os.Environ(), append(w.env(), "TMPDIR="+t.TempDir())...)
 	command.Stdout, command.Stderr = log, log
@@ -243,9 +256,6 @@ func (w *packagesMasking) controller(t *testing.T) (stop func()) {
 		}
 	}
 	t.Cleanup(stop)
-	require.Eventually(t, func() bool {
-		return w.site.run(t, w.env(), "kubectl", "get", "applications,packagerepositories").code == 0
-	}, patienceOfPackages, waitPause, "the kinds are not served")
 	return stop
 }
 

@@ -57,6 +57,8 @@ type Request struct {
 	ShowSecrets bool
 	// Masker hides secrets in errors and in the output for Debug.
 	Masker mask.Masker
+	// Tracker receives the values that the templates have read from Secrets. It may be nil.
+	Tracker *mask.Tracker
 }
 
 // maxInstanceName is the maximum length of an application's name.

@@ -25,8 +25,6 @@ type Result struct {
 	Lookups   []chart.Lookup // lookups of the templates
 	// UnknownAPIs are the APIs that the templates may check for, and that don't answer.
 	UnknownAPIs []string
-	// Secrets are the values that the templates have read from Secrets.
-	Secrets []string
 }
 
 func newResult(rendered *chart.Result, labels map[string]string, unknownAPIs []string) (*Result, error) {

@@ -94,7 +94,7 @@ func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
 	result, err := t.render(ctx, logged)
 	log.flush(r, result, answers.Objects())
 	if err == nil {
-		result.Secrets = answers.Secrets(result.All())
+		r.Tracker.NoteLookups(answers.Secrets(result.All()))
 		err = result.resize(r.Sizes)
 	}
 	if err == nil {

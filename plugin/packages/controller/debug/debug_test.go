@@ -73,7 +73,7 @@ func (shop) Snapshots(string) map[string]map[string]live.State {
 }
 
 func (s shop) Render(context.Context, string) (*render.Result, error) {
-	return &render.Result{Secrets: []string{"looked-up-9"}, Objects: []object.Object{
+	return &render.Result{Objects: []object.Object{
 		{Body: map[string]any{"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "s"}, "stringData": map[string]any{"p": "other-secret"}}},
 		{Body: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "c"}, "data": map[string]any{"dsn": "db://" + secret}}},
 		{Body: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "d"}, "data": map[string]any{"copy": "looked-up-9"}}},
@@ -82,8 +82,8 @@ func (s shop) Render(context.Context, string) (*render.Result, error) {
 
 func (s shop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
 	c := Comparison{
-		Plan:    &plan.Plan{Findings: plan.Findings{{Message: "version " + w.Version}, {Message: "a note with " + secret}}, OrderErr: errors.New("no order, because of other-secret")},
-		Secrets: []map[string]any{mask.AsSecret(w.Settings), mask.AsSecret("other-secret")},
+		Plan:           &plan.Plan{Findings: plan.Findings{{Message: "version " + w.Version}, {Message: "a note with " + secret}}, OrderErr: errors.New("no order, because of other-secret")},
+		SecretSettings: []any{w.Settings, "other-secret"},
 	}
 	return c, s.renderErr
 }
@@ -109,7 +109,7 @@ func (shop) Hide(string) Hide {
 			}
 			return copied
 		},
-		Secrets: []map[string]any{mask.AsSecret([]any{secret})},
+		Secrets: []map[string]any{mask.AsSecret(secret, "looked-up-9")},
 	}
 }
 

@@ -36,7 +36,7 @@ type Provider interface {
 	Render(ctx context.Context, name string) (*render.Result, error)
 	// Diff compares the rendered objects with the cluster. It returns ErrNotLoaded,
 	// render.ErrNoChart, or an error of the settings, bundle or templates. Even with an
-	// error, the Comparison may hold Secrets.
+	// error, the Comparison may hold SecretSettings.
 	Diff(ctx context.Context, name string, w Wanted) (Comparison, error)
 	// Hide returns the secrets to mask for an application.
 	Hide(name string) Hide
@@ -65,8 +65,9 @@ type Wanted struct {
 // Comparison is the result of Diff.
 type Comparison struct {
 	Plan *plan.Plan
-	// Secrets must be masked in addition to those of Hide.
-	Secrets []map[string]any
+	// SecretSettings are the values that the schemas mark in the wanted settings. The application
+	// doesn't have these settings, so a query must not add them to its masker.
+	SecretSettings []any
 }
 
 // Hide holds the secrets to mask for an application.

@@ -161,7 +161,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 		err = chart.ShowRenderedLines(err, q.show)
 		return nil, &statusError{http.StatusInternalServerError, m.maskText("render failed: " + err.Error())}
 	}
-	text, err := render.Stream(m.withSecrets(mask.AsSecret(result.Secrets)).maskObjects(result.All()))
+	text, err := render.Stream(m.maskObjects(result.All()))
 	return yamlText(text), err
 }
 
@@ -185,7 +185,7 @@ func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 	ctx, cancel := context.WithTimeout(ctx, diffTime)
 	defer cancel()
 	c, err := s.Diff(ctx, q.name, wanted)
-	m := maskFor(s, q.name, q.show).withSecrets(c.Secrets...)
+	m := maskFor(s, q.name, q.show).withSecrets(mask.AsSecret(c.SecretSettings))
 	m = m.withNamedSecrets(q.name, wanted.Settings, c.Plan)
 	switch {
 	case errors.Is(err, render.ErrNoChart):

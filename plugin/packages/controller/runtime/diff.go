@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -47,7 +46,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			one, err := look(ctx, mode)
 			if one != nil {
-				c.Secrets = append(c.Secrets, mask.AsSecret(one.Secrets))
+				c.SecretSettings = one.Secrets
 			}
 			if err == nil && one.Result == nil {
 				err = render.ErrNoChart
@@ -57,7 +56,6 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 				return nil, nil, err
 			}
 			seen = one
-			c.Secrets = append(c.Secrets, mask.AsSecret(one.Result.Secrets))
 			return one.Result.Objects, one.Result.Hooks, nil
 		},
 	})

@@ -83,6 +83,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 		Sizes:       v.desired.Sizes,
 		Maintenance: v.desired.Maintenance,
 		Masker:      r.Masker,
+		Tracker:     v.tracker,
 	}, nil
 }
 
