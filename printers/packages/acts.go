@@ -31,12 +31,11 @@ type actBlock struct {
 
 // The ranks of blocks. Each further line of a block ranks one step later. So one large change can't hide the others.
 const (
-	rankUrgent   = 0
-	rankChange   = 1
-	rankHook     = 2
-	rankNew      = 3
-	rankNote     = 5
-	rankRepeated = 8
+	rankUrgent = 0
+	rankChange = 1
+	rankHook   = 2
+	rankNew    = 3
+	rankNote   = 5
 )
 
 // Acts prints everything that a save did.
@@ -135,7 +134,7 @@ func formatActsHeading(save report.Save, o printers.Options) []string {
 		text = "This save: " + review.FormatClosing(changes, o)
 	case !save.IsReady:
 		return nil
-	case save.HasChanges():
+	case len(save.Acts) > 0:
 		text = "The apply changed no object."
 	default:
 		text = "This save changed nothing."
@@ -181,12 +180,8 @@ func newHookBlock(act report.Act, o printers.Options, isBrief bool) actBlock {
 		text += ": " + content
 	}
 	rank := rankHook
-	switch {
-	case act.Verb == report.ActDeleted:
+	if act.Verb == report.ActDeleted {
 		rank = rankUrgent
-	case act.IsRepeated:
-		rank = rankRepeated
-		text += " (as before)"
 	}
 	o.Terminal = o.Terminal || isBrief
 	return actBlock{rank: rank, lines: strings.Split(o.Fit(actIndent+text, printers.Gap), "\n")}

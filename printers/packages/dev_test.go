@@ -93,9 +93,9 @@ func newAppliedActs() []report.Act {
 func TestReadySaveShowsItsActs(t *testing.T) {
 	printertest.GoldenOnTerminals(t, "package-dev-acts", func(o printers.Options) error {
 		save := report.Save{Instance: "sandbox.test", Number: 5, Time: o.Now, SaveResult: report.SaveResult{IsReady: true}}
-		save.Acts = []report.Act{{Hook: "hooks/size", Verb: report.ActSet, Target: "size", Content: "1 → 0", IsRepeated: true}}
 		assert.NoError(t, Verdict(save, o))
 		save.Acts = append(save.Acts,
+			report.Act{Hook: "hooks/size", Verb: report.ActSet, Target: "size", Content: "1 → 0"},
 			report.Act{Hook: "hooks/token", Verb: report.ActDeleted, Target: "Secret sandbox/\x1b[2Jold"},
 			report.Act{Hook: "hooks/state", Verb: report.ActWrote, Target: "ConfigMap sandbox/state", Content: strings.Repeat("data.a=1, ", 20)},
 		)

@@ -50,7 +50,7 @@ func (e *TemplateError) place() string {
 // the document and the line of the output, but no value.
 type OutputError struct {
 	Findings []yamlio.Finding // at least one
-	// Excerpts may have secrets. Only ShowRenderedLines reads them.
+	// Excerpts may have secrets. Only ShowRenderedLines and Unmask read them.
 	Excerpts []Excerpt
 }
 

@@ -3,6 +3,7 @@ package chart
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -55,6 +56,20 @@ func ShowRenderedLines(err error, showSecrets bool) error {
 		text = strings.Replace(text, e.Masked, e.Plain, 1)
 	}
 	return &unmaskedError{text: text, err: err}
+}
+
+// Unmask returns a copy of the error whose findings have the rendered lines. They may have secrets.
+func (e *OutputError) Unmask() *OutputError {
+	findings := slices.Clone(e.Findings)
+	for _, excerpt := range e.Excerpts {
+		for i, f := range findings {
+			if text, hasExcerpt := strings.CutSuffix(f.Text, excerpt.Masked); hasExcerpt {
+				findings[i].Text = text + excerpt.Plain
+				break
+			}
+		}
+	}
+	return &OutputError{Findings: findings}
 }
 
 func listExcerpts(err error) []Excerpt {

@@ -44,7 +44,8 @@ live screen, with these keys:
   v  print the values          r  print the rendered objects
   l  print the log             q  quit, like Ctrl-C
 
-With --show-secrets, b gives the hook real secrets instead of stand-ins, and s, v and r print them.
+--show-secrets unmasks a save's changes and rendering errors, and the output of s, v and r.
+b then gives the hook real secrets instead of stand-ins. The timeline and logs stay masked.
 
 In a second terminal, dump, queue, snapshots, render, values, explain, status, logs and
 "hooks replay" answer for the instance, as NAMESPACE.INSTANCE.
@@ -137,14 +138,15 @@ func (o *devOptions) runGuest(ctx context.Context, env *cli.Env, client *cluster
 	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.",
 		o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
-		Client:     client,
-		Dir:        dir,
-		Namespaces: []string{o.instance.Namespace},
-		Render:     limits.renderer(),
-		Masker:     env.Masker(false),
-		Log:        slog.New(lines.Handler(slog.DiscardHandler)),
-		Lines:      lines,
-		Socket:     socket,
+		Client:       client,
+		Dir:          dir,
+		Namespaces:   []string{o.instance.Namespace},
+		Render:       limits.renderer(),
+		Masker:       env.Masker(false),
+		Log:          slog.New(lines.Handler(slog.DiscardHandler)),
+		Lines:        lines,
+		Socket:       socket,
+		ShowsSecrets: o.lint.in.showSecrets,
 		Hooks: instance.HookOptions{
 			Namespaces:   loader.Namespaces,
 			Env:          loader.Env,

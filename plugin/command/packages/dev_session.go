@@ -43,10 +43,10 @@ type devSession struct {
 
 	save report.Save
 	// observer is nil unless the last save is installed.
-	observer  *verdict.Observer
-	warnings  []report.Finding // of the previous save
-	copies    []string         // of the sources, the newest last
-	readyActs []report.Act     // of the last save that was ready
+	observer   *verdict.Observer
+	warnings   []report.Finding // of the previous save
+	copies     []string         // of the sources, the newest last
+	hookValues []report.Act     // of the earlier saves
 }
 
 // run applies every save until ctx ends or the user quits. Then it removes the instance.
@@ -110,8 +110,8 @@ func (s *devSession) watch(ctx context.Context, saves <-chan struct{}, display d
 }
 
 func (s *devSession) startSave(ctx context.Context, display devDisplay) error {
-	if s.save.IsReady {
-		s.readyActs = s.save.Acts
+	if s.observer != nil {
+		s.hookValues = s.observer.HookValues()
 	}
 	s.observer = nil
 	s.save.Number++
@@ -125,16 +125,17 @@ func (s *devSession) startSave(ctx context.Context, display devDisplay) error {
 		if ctx.Err() != nil { // an interrupted build is no verdict
 			return ctx.Err()
 		}
-		s.save.SaveResult = verdict.ForLint(s.env.Scrub(err.Error()))
+		s.save.SaveResult = verdict.ForLint(s.env.Masker(s.lint.in.showSecrets).Scrub(err.Error()))
 	} else {
 		s.observer = &verdict.Observer{
-			Name:         s.save.Instance,
-			Runtime:      s.runtime,
-			Cluster:      s.cluster,
-			Clock:        s.env.Clock,
-			Templates:    s.mapTemplates,
-			Acts:         s.guest.Acts,
-			PreviousActs: s.readyActs,
+			Name:          s.save.Instance,
+			Runtime:       s.runtime,
+			Cluster:       s.cluster,
+			Clock:         s.env.Clock,
+			Templates:     s.mapTemplates,
+			Acts:          s.guest.Acts,
+			EarlierValues: s.hookValues,
+			RenderError:   s.guest.RenderError,
 		}
 	}
 	return s.refresh(ctx, display)

@@ -111,6 +111,7 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 	if err != nil {
 		return nil, err
 	}
+	request.Masker.Show = o.in.showSecrets // only dev has the flag
 	loader, err := o.hooks.loader(env, &o.of)
 	if err != nil {
 		return nil, err

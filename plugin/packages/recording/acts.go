@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"crypto/sha256"
 	"maps"
 	"slices"
 	"strings"
@@ -12,17 +13,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// DescribeValues returns an act for each value that the patch of the run changes.
-func (r Run) DescribeValues() []report.Act {
+// DescribeValues returns an act for each value that the patch of the run changes. showsSecrets unmasks
+// the contents, but not the targets.
+func (r Run) DescribeValues(showsSecrets bool) []report.Act {
 	m := newMasker(r.Result)
 	var acts []report.Act
 	for _, change := range r.listValueChanges(r.newValuesMasker(m)) {
-		acts = append(acts, report.Act{
+		act := report.Act{
 			Hook:    r.Request.Hook.ID,
 			Verb:    report.ActSet,
 			Target:  m.Scrub(change.Path),
 			Content: m.Scrub(change.Old + " → " + change.New),
-		})
+			Digest:  sha256.Sum256([]byte(change.UnmaskedNew)),
+		}
+		if showsSecrets {
+			act.Content = change.UnmaskedOld + " → " + change.UnmaskedNew
+		}
+		acts = append(acts, act)
 	}
 	return acts
 }
@@ -33,8 +40,8 @@ type Write struct {
 	Ref       object.Ref
 }
 
-// DescribeWrites returns an act for each write of a run.
-func DescribeWrites(result hook.Result, writes []Write) []report.Act {
+// DescribeWrites returns an act for each write of a run. showsSecrets unmasks the contents, but not the targets.
+func DescribeWrites(result hook.Result, writes []Write, showsSecrets bool) []report.Act {
 	if len(writes) == 0 {
 		return nil
 	}
@@ -48,25 +55,32 @@ func DescribeWrites(result hook.Result, writes []Write) []report.Act {
 		switch {
 		case w.Operation.Deletes():
 			act.Verb = report.ActDeleted
+		case showsSecrets:
+			act.Content = describeFields(selectContent(w.Operation, mask.Masker{Show: true}))
 		case !mask.IsSecretKind(w.Ref.Kind):
-			act.Content = m.Scrub(describeContent(m, w.Operation))
+			content := mask.HideNamed(selectContent(w.Operation, m))
+			act.Content = m.Scrub(describeFields(mask.ScrubValue(m, content)))
 		}
 		acts = append(acts, act)
 	}
 	return acts
 }
 
-// describeContent lists the fields of an object or of a merge patch. In other patches, the masker can't
+// selectContent returns the fields of an object or of a merge patch. In other patches, the masker can't
 // see which field gets a value.
-func describeContent(m mask.Masker, o output.Operation) string {
-	body := o.MergePatch
-	if o.Object != nil {
-		body = maps.Clone(m.Object(o.Object))
-		for _, key := range []string{"apiVersion", "kind", "metadata"} {
-			delete(body, key)
-		}
+func selectContent(o output.Operation, m mask.Masker) map[string]any {
+	if o.Object == nil {
+		return o.MergePatch
 	}
-	leaves := report.Leaves(mask.ScrubValue(m, mask.HideNamed(body)))
+	body := maps.Clone(m.Object(o.Object))
+	for _, key := range []string{"apiVersion", "kind", "metadata"} {
+		delete(body, key)
+	}
+	return body
+}
+
+func describeFields(body map[string]any) string {
+	leaves := report.Leaves(body)
 	var fields []string
 	for _, path := range slices.Sorted(maps.Keys(leaves)) {
 		fields = append(fields, path+"="+report.ValueText(leaves[path].Value))

@@ -169,6 +169,8 @@ func scrubbed(err error, masker mask.Masker) error {
 	var template *chart.TemplateError
 	var output *chart.OutputError
 	switch {
+	case errors.As(err, &output) && masker.Show:
+		return output.Unmask()
 	case errors.As(err, &output):
 		return output // its text has no values
 	case errors.As(err, &template):

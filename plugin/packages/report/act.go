@@ -1,6 +1,8 @@
 package report
 
 import (
+	"crypto/sha256"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -22,6 +24,7 @@ const (
 )
 
 // Act is a change that has taken effect, or a finding about such changes. All its parts are masked.
+// Only "packages dev --show-secrets" unmasks Object, and the Content of a hook's act.
 type Act struct {
 	// Hook is "" for an act of the apply.
 	Hook string
@@ -33,8 +36,8 @@ type Act struct {
 	// Object is set for a write of an apply in "packages dev", and Finding for ActFound.
 	Object  *planreport.Object
 	Finding *plan.Finding
-	// IsRepeated means that a hook has set the same value in the previous save.
-	IsRepeated bool
+	// Digest identifies the unmasked new value of ActSet. Never print or store it.
+	Digest [sha256.Size]byte
 }
 
 // Replaces reports whether an earlier act is outdated by this one. Two applies may change different

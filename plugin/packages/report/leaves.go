@@ -78,8 +78,12 @@ func ValueText(value any) string {
 	return string(text)
 }
 
-// ValueChange is a changed value. Old and New are results of Leaf.Text.
-type ValueChange struct{ Path, Old, New string }
+// ValueChange is a changed value. Its texts are results of Leaf.Text.
+type ValueChange struct {
+	Path, Old, New string
+	// UnmaskedOld and UnmaskedNew may be secrets.
+	UnmaskedOld, UnmaskedNew string
+}
 
 // String returns "PATH: OLD → NEW".
 func (c ValueChange) String() string { return c.Path + ": " + c.Old + " → " + c.New }
@@ -94,10 +98,17 @@ func ValueChanges(before, after map[string]any, mask func(map[string]any) map[st
 	var changes []ValueChange
 	for _, path := range slices.Sorted(maps.Keys(all)) {
 		l := all[path]
-		old := l.Text(was)
-		now := l.Text(is)
-		if (old != now || l.Text(before) != l.Text(after)) && (old[0] != '{' || now[0] != '{') {
-			changes = append(changes, ValueChange{Path: path, Old: old, New: now})
+		c := ValueChange{
+			Path:        path,
+			Old:         l.Text(was),
+			New:         l.Text(is),
+			UnmaskedOld: l.Text(before),
+			UnmaskedNew: l.Text(after),
+		}
+		isChanged := c.Old != c.New || c.UnmaskedOld != c.UnmaskedNew
+		isMapping := c.Old[0] == '{' && c.New[0] == '{'
+		if isChanged && !isMapping {
+			changes = append(changes, c)
 		}
 	}
 	return changes

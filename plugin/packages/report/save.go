@@ -1,7 +1,6 @@
 package report
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -55,11 +54,6 @@ func (v SaveResult) ListChanges() *planreport.Plan {
 		}
 	}
 	return planreport.NewPast(objects, findings)
-}
-
-// HasChanges reports whether the save did more than to repeat the values of the previous one.
-func (v SaveResult) HasChanges() bool {
-	return slices.ContainsFunc(v.Acts, func(a Act) bool { return !a.IsRepeated })
 }
 
 // IsOpen reports whether the save is still being processed.

@@ -135,7 +135,7 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 
 // MaskPlan returns the report of an application's plan, with the masking of "packages diff".
 func MaskPlan(p *plan.Plan, hide Hide) (*planreport.Plan, error) {
-	masked, err := newMask(false, hide).report(p, false)
+	masked, err := newMask(hide.Masker.Show, hide).report(p, false)
 	if err != nil {
 		return nil, err
 	}

@@ -30,6 +30,8 @@ type Options struct {
 	Masker mask.Masker
 	// Tracker outlives the loaded package. It may be nil.
 	Tracker *mask.Tracker
+	// ShowsSecrets unmasks the contents of Ran.ValueActs.
+	ShowsSecrets bool
 }
 
 // HookOptions are passed to hook.Loader and hook.Runner.
@@ -54,6 +56,8 @@ type Instance struct {
 	id      hook.Instance
 	masker  mask.Masker
 	tracker *mask.Tracker
+
+	showsSecrets bool
 
 	// effects is a lock for changes of settings or values.
 	effects chan struct{}
@@ -109,8 +113,9 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 			Masker:       o.Masker,
 			Tracker:      o.Tracker,
 		},
-		masker:  o.Masker,
-		tracker: o.Tracker,
+		masker:       o.Masker,
+		tracker:      o.Tracker,
+		showsSecrets: o.ShowsSecrets,
 		sources: &values.Sources{
 			Schemas:     shared.Schemas,
 			Conversions: shared.Package.Conversions,

@@ -54,7 +54,7 @@ func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line))
 	finished := recording.Run{Request: q, Result: result, Err: err, Schemas: i.shared.Schemas}
 	ran.Record = finished.Record()
 	if ran.Changed {
-		ran.ValueActs = finished.DescribeValues()
+		ran.ValueActs = finished.DescribeValues(i.showsSecrets)
 	}
 	if err != nil && ctx.Err() == nil && call.Hook.AllowsFailure(call.Triggers) {
 		ran.AllowedErr = err

@@ -20,6 +20,7 @@ func (r *Runtime) Acts(name string) []report.Act {
 		}
 	})
 	masker := r.Hide(name).Masker // a rendering may have found further secrets
+	masker.Show = r.ShowsSecrets
 	for i, act := range acts {
 		if act.Hook != "" {
 			acts[i].Content = masker.Scrub(act.Content)

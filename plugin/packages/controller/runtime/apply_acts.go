@@ -61,7 +61,17 @@ func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
 	r.keepSecrets(a)
 	masker := r.Masker
 	r.set(func() { masker.Secrets = a.keptSecrets })
-	return debug.MaskPlan(p, debug.Hide{Masker: masker})
+	shown, err := debug.MaskPlan(p, debug.Hide{Masker: masker})
+	if err != nil || !r.ShowsSecrets {
+		return shown, err
+	}
+	masker.Show = true
+	unmasked, err := debug.MaskPlan(p, debug.Hide{Masker: masker})
+	if err != nil {
+		return nil, err
+	}
+	shown.Objects = unmasked.Objects // the findings stay masked, because the timeline has them too
+	return shown, nil
 }
 
 // keepSecrets stores the current secrets of a guest for its later plans. A kept instance may already have them,

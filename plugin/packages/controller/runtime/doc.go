@@ -23,6 +23,7 @@
 //	hooks.go     runs one hook, and stores the result in its state (package hookstate)
 //	hook_*.go    queues events and synchronizations, and publishes the states
 //	*acts.go     lists the changes of hooks and applies, for the timeline and for the verdict of a guest
+//	render_error.go  keeps the unmasked error of a rendering for the verdict of a guest
 //	loops.go     records the writes of hooks and applies, and pauses loops (package loop)
 //	disk.go      stores bundles, cleans up after killed processes
 //	scratch.go   temporary directory of this process, cleans up those of killed ones
@@ -49,5 +50,6 @@
 //   - Everything committed to status.Store has been applied to the cluster.
 //   - Errors of tasks are scrubbed of the package's secrets and the repository's
 //     credentials before they are stored, logged or reported.
+//   - Options.ShowsSecrets never unmasks the status, the log, the timeline or a recording.
 //   - After Run returns, no task, hook or watch is running.
 package runtime

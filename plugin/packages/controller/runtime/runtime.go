@@ -45,6 +45,8 @@ type Options struct {
 	// Guest leaves the releases of other applications alone, so that a controller can run too. It
 	// also treats the requirements of packages as met.
 	Guest bool
+	// ShowsSecrets unmasks the results of Acts and RenderError, which only a guest has. Nothing else obeys it.
+	ShowsSecrets bool
 	// Run sets the permissions, environment and limits of hooks.
 	Run instance.HookOptions
 

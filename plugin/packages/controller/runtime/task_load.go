@@ -48,11 +48,12 @@ func (r *Runtime) load(a *app, register bool) task {
 func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) {
 	d := v.desired
 	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{
-		Namespace: d.Namespace,
-		Name:      d.Name,
-		Hooks:     r.Options.Run,
-		Masker:    r.Masker,
-		Tracker:   v.tracker,
+		Namespace:    d.Namespace,
+		Name:         d.Name,
+		Hooks:        r.Options.Run,
+		Masker:       r.Masker,
+		Tracker:      v.tracker,
+		ShowsSecrets: r.ShowsSecrets,
 	})
 	if err != nil {
 		return nil, err
@@ -105,6 +106,7 @@ func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 		a.loaded = loaded
 		a.stale = false
 		a.acts = nil
+		a.renderError = ""
 		a.hooks = hookstate.New(loaded.Hooks())
 		if a.machine.State() == lifecycle.Removing {
 			a.hooks.Stop()

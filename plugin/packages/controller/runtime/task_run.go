@@ -140,6 +140,7 @@ func (r *Runtime) upgrade(
 ) (release.Outcome, *render.Result, error) {
 	results := map[release.Mode]*render.Result{}
 	var unknownAPIs []string
+	r.set(func() { a.renderError = "" })
 	outcome, err := r.Releases.Upgrade(ctx, release.Request{
 		Namespace:    a.namespace,
 		Instance:     a.instance,
@@ -156,6 +157,7 @@ func (r *Runtime) upgrade(
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			result, err := r.renderCurrent(ctx, v, mode)
 			if err != nil {
+				r.keepRenderError(ctx, a, v, mode)
 				return nil, nil, withReason(status.ManifestsApplied, status.ReasonRenderFailed, err)
 			}
 			results[mode] = result

@@ -56,7 +56,7 @@ func (r *Runtime) runObserved(
 	if early {
 		r.Lines.Scrub(a.name, doing.Since, ran.Result.Masker.Scrubber(ran.Result.Secrets...))
 	}
-	r.reportHookActs(ctx, a, recording.DescribeWrites(ran.Result, c.writes))
+	r.reportHookActs(ctx, a, recording.DescribeWrites(ran.Result, c.writes, r.ShowsSecrets))
 	r.reportHookActs(ctx, a, ran.ValueActs)
 	if err != nil && ctx.Err() != nil {
 		r.addToTimeline(a, "hook %s was stopped: %v", id, context.Cause(ctx))

@@ -35,6 +35,7 @@ func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest
 	}
 	g.Runtime = w.Runtime
 	w.Guest = true
+	w.ShowsSecrets = o.ShowsSecrets
 	w.releases.IsDev = true
 	g.SetClusterInfo(runtime.ClusterInfo{Kubernetes: version.GitVersion, Bootstrapped: true})
 	defer o.Render.Close()

@@ -80,6 +80,8 @@ type Options struct {
 	Ready func()
 	// Masker is that of the process.
 	Masker mask.Masker
+	// ShowsSecrets is that of runtime.Options. Only RunGuest reads it.
+	ShowsSecrets bool
 }
 
 // Run runs the controller until the context ends.

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"crypto/sha256"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -9,40 +10,30 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
+// set returns the act of a masked value.
 func set(path, value string) report.Act {
-	return report.Act{Hook: "hooks/a", Verb: report.ActSet, Target: path, Content: value}
+	return report.Act{Hook: "hooks/a", Verb: report.ActSet, Target: path, Content: mask.Value, Digest: sha256.Sum256([]byte(value))}
 }
 
-func TestActsAreComparedWithThePreviousSave(t *testing.T) {
+func TestValueOfHookOnlyAppearsIfItHasChanged(t *testing.T) {
+	type acts = []report.Act
 	deleted := report.Act{Hook: "hooks/a", Verb: report.ActDeleted, Target: "Secret a/b"}
-	dropped := report.Act{Hook: "hooks/a", Verb: report.ActDropped, Target: "c"}
-	repeated := set("a", "1")
-	repeated.IsRepeated = true
-	previous := []report.Act{repeated, set("b", "1"), set("c", "1"), deleted}
-	acts := []report.Act{set("a", "1"), set("b", "2"), deleted}
-	assert.Equal(t, []report.Act{repeated, set("b", "2"), deleted, dropped}, compareActs(acts, previous, true))
-	assert.NotContains(t, compareActs(acts, previous, false), dropped, "its hook may not have run yet")
-}
-
-func TestSaveThatOnlyRepeatsValuesHasNoChanges(t *testing.T) {
-	previous := []report.Act{set("a", "1"), {Verb: "update", Target: "Service a/b"}}
-	for name, test := range map[string]struct {
-		acts []report.Act
-		want bool
+	dropped := report.Act{Hook: "hooks/a", Verb: report.ActDropped, Target: "b"}
+	var values acts
+	for _, save := range []struct {
+		name       string
+		acts, want acts
+		isReady    bool
 	}{
-		"the same value":  {previous[:1], false},
-		"the same write":  {previous, true},
-		"another value":   {[]report.Act{set("a", "2")}, true},
-		"a dropped value": {nil, true},
+		{"first values", acts{set("a", "1"), set("b", "1")}, acts{set("a", "1"), set("b", "1")}, true},
+		{"the same values", acts{set("a", "1"), set("b", "1")}, nil, true},
+		{"a failure before the second hook", acts{set("a", "2"), deleted}, acts{set("a", "2"), deleted}, false},
+		{"the fix", acts{set("a", "2"), set("b", "1"), deleted}, acts{deleted}, true},
+		{"a dropped value", acts{set("a", "2")}, acts{dropped}, true},
+		{"its return", acts{set("a", "2"), set("b", "1")}, acts{set("b", "1")}, true},
 	} {
-		result := report.SaveResult{Acts: compareActs(test.acts, previous, true)}
-		assert.Equal(t, test.want, result.HasChanges(), name)
-	}
-}
-
-func TestMaskedValueIsNotCalledRepeated(t *testing.T) {
-	for _, masked := range []string{mask.Value, "c=" + mask.Hidden} {
-		acts := []report.Act{set("password", report.Unset+" → "+report.ValueText(masked))}
-		assert.False(t, compareActs(acts, acts, true)[0].IsRepeated, masked)
+		var changes acts
+		changes, values = compareActs(save.acts, values, save.isReady)
+		assert.ElementsMatch(t, save.want, changes, save.name)
 	}
 }

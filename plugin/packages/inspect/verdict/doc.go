@@ -8,7 +8,7 @@
 //
 // # Invariants
 //
-//   - All input is masked already.
+//   - All input is masked already, unless the user has set --show-secrets.
 //   - A result of an earlier save is never the verdict of a later one.
 //   - A transcript has each failure once, however often the controller retries.
 package verdict

@@ -32,6 +32,8 @@ type facts struct {
 	hooks       []report.HookState
 	// results has the failed runs by their number.
 	results map[int]report.RunResult
+	// renderError is the unmasked error of the apply, if the user has asked for it.
+	renderError string
 }
 
 // ForLint returns the verdict of a save that isn't installed. Without a cause, the linter is still running.
@@ -50,6 +52,8 @@ func judge(f facts) report.SaveResult {
 	case failed != nil && !failed.MayFail:
 		v.Step = stepHooks
 		v.Cause = failed.Cause.String()
+	case task != nil && task.Error != "" && v.Step == stepApply:
+		v.Cause = cmp.Or(f.renderError, task.Error)
 	case task != nil && task.Error != "":
 		v.Cause = task.Error
 	case loop.Status == "False" && f.isApplied():

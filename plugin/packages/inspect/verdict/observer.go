@@ -29,15 +29,25 @@ type Observer struct {
 	Clock   clock.PassiveClock
 	// Templates maps the objects of the save, as "KIND NAME", to their files.
 	Templates func(context.Context) (map[string]string, error)
-	// Acts returns the acts since the package was loaded. PreviousActs are those of the last ready save.
-	Acts         func(name string) []report.Act
-	PreviousActs []report.Act
+	// Acts returns the acts since the package was loaded.
+	Acts func(name string) []report.Act
+	// EarlierValues are the HookValues of the previous Observer.
+	EarlierValues []report.Act
+	// RenderError returns the unmasked error of the save's rendering, or "".
+	RenderError func(name string) string
 
 	last       report.SaveResult
+	acts       []report.Act
 	results    map[int]report.RunResult
 	nextPodsAt time.Time
 	// appliedAt is the time since which the save is at its last step.
 	appliedAt time.Time
+}
+
+// HookValues returns the values that hooks have set, for the Observer of the next save.
+func (o *Observer) HookValues() []report.Act {
+	_, values := compareActs(o.acts, o.EarlierValues, o.last.IsReady)
+	return values
 }
 
 // Observe returns the current verdict.
@@ -53,7 +63,7 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 	if err := o.readFailedRuns(ctx, instance.HookStates); err != nil {
 		return o.last, err
 	}
-	f := facts{name: o.Name, hooks: instance.HookStates, results: o.results}
+	f := facts{name: o.Name, hooks: instance.HookStates, results: o.results, renderError: o.RenderError(o.Name)}
 	f.overview = overview.Of(overview.Input{
 		Application: app,
 		IsDev:       true,
@@ -63,7 +73,8 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 	f.explanation = overview.Explain(f.overview, "")
 	v := o.awaitWorkloads(judge(f))
 	if v.Step != stepLoad { // until then, the acts are those of an earlier save
-		v.Acts = compareActs(o.Acts(o.Name), o.PreviousActs, v.IsReady)
+		o.acts = o.Acts(o.Name)
+		v.Acts, _ = compareActs(o.acts, o.EarlierValues, v.IsReady)
 	}
 	if v.Step == stepApply && v.Cause != "" {
 		v.Files = o.findFiles(ctx, v, app.Status.Tracking)

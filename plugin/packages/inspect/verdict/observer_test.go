@@ -42,10 +42,11 @@ func (c *failingController) Get(_ context.Context, path string, _ url.Values) (i
 func TestApplyThatFailsBetweenQueriesNamesItsTemplate(t *testing.T) {
 	for queries := range 4 {
 		o := &Observer{
-			Name:    "a.b",
-			Runtime: debug.Client{Transport: &failingController{queriesLeft: queries}},
-			Clock:   clocktesting.NewFakePassiveClock(time.Now()),
-			Acts:    func(string) []report.Act { return nil },
+			Name:        "a.b",
+			Runtime:     debug.Client{Transport: &failingController{queriesLeft: queries}},
+			Clock:       clocktesting.NewFakePassiveClock(time.Now()),
+			Acts:        func(string) []report.Act { return nil },
+			RenderError: func(string) string { return "" },
 			Templates: func(context.Context) (map[string]string, error) {
 				return map[string]string{"ConfigMap x": "templates/x.yaml"}, nil
 			},
