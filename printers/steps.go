@@ -2,6 +2,7 @@ package printers
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -48,4 +49,13 @@ func (p *Printer) Labelled(label, text string) {
 	// While the text is wrapped, an indent keeps the room for the label.
 	wrapped := p.Options.Fit(indent+CleanParagraph(text, indent), 0)
 	p.Line(label, strings.TrimPrefix(wrapped, indent))
+}
+
+// OmitLog returns the summary of a cause without the indented lines of a log and their heading.
+func OmitLog(summary []string) []string {
+	i := slices.IndexFunc(summary, func(line string) bool { return strings.HasPrefix(line, " ") })
+	if i > 1 {
+		return summary[:i-1]
+	}
+	return summary
 }

@@ -59,6 +59,18 @@ func formatAllActs(save report.Save, o printers.Options) []string {
 	return lines
 }
 
+// countUrgentLines returns the rows that fitActs needs for the heading, the warnings and the deletions.
+func countUrgentLines(save report.Save, o printers.Options, view DevView) int {
+	count := len(formatActsHeading(save, o))
+	blocks := view.Cache.listBlocks(save, o)
+	for _, block := range blocks {
+		if block.rank == rankUrgent {
+			count += len(block.lines)
+		}
+	}
+	return count + min(len(blocks), 1) // one row counts the other lines
+}
+
 // fitActs returns the most urgent lines of a save's acts. It returns at most room lines.
 func fitActs(save report.Save, o printers.Options, room int, view DevView) []string {
 	lines := formatActsHeading(save, o)

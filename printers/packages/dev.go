@@ -16,45 +16,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Verdict prints the outcome of a save.
-func Verdict(save report.Save, o printers.Options) error {
-	p := newPrinter(o)
-	head := fmt.Sprintf("Save %d is ready", save.Number)
-	switch {
-	case save.IsOpen():
-		head = fmt.Sprintf("Save %d is waiting", save.Number)
-	case !save.IsReady:
-		head = fmt.Sprintf("Save %d failed: %s", save.Number, formatCause(save))
-	}
-	p.Text(addDetails(head, save))
-	for _, line := range formatAllActs(save, o) {
-		p.Line(line)
-	}
-	return p.Flush()
-}
-
-func formatCause(save report.Save) string {
-	if len(save.Files) == 0 {
-		return save.Cause
-	}
-	return strings.Join(save.Files, ", ") + ": " + save.Cause
-}
-
-// addDetails returns an escaped paragraph.
-func addDetails(head string, v report.Save) string {
-	lines := []string{head}
-	if v.Trouble != "" {
-		lines = append(lines, v.Trouble)
-	}
-	lines = append(lines, v.Log...)
-	for _, warning := range slices.Concat(v.BuildWarnings, v.Warnings) {
-		lines = append(lines, "warning: "+warning)
-	}
-	return printers.CleanParagraph(strings.Join(lines, "\n"), "  ")
-}
-
-// maxActLinesAfterOutput leaves the upper part of the terminal to the output of a key.
-const maxActLinesAfterOutput = 6
+const (
+	// maxLinesAfterOutput limits the warnings and the acts. It leaves the upper part of the terminal to the output of a key.
+	maxLinesAfterOutput = 6
+	// logKey prints the complete verdict.
+	logKey = "l"
+)
 
 // DevView describes the terminal of the live screen.
 type DevView struct {
@@ -65,29 +32,55 @@ type DevView struct {
 	Cache         *ActCache
 }
 
-// DevScreen returns the live screen of "packages dev" in at most view.Rows lines. If they are too few, it
-// first leaves out hooks, then the least urgent acts, and then the end of the verdict.
+// DevScreen returns the live screen of "packages dev" in at most view.Rows lines. It gives them to the cause,
+// then to the next step, then to warnings, then to the acts, and last to the table of hooks.
 func DevScreen(save report.Save, o printers.Options, view DevView) []string {
 	p := newPrinter(o)
 	columns := o.TerminalColumns()
 	head := slices.Concat([]string{p.formatTitle(save)}, printers.Wrap(p.formatSteps(save.Steps), columns, 0), []string{""})
 	foot := append([]string{""}, printers.Wrap(p.formatKeys(save, view.HasKeys), columns, 0)...)
 	room := max(view.Rows-len(head)-len(foot), 2)
-	verdict := printers.Wrap(p.formatVerdict(save), columns, printers.Gap)
-	roomForActs := max(room-len(verdict), room/3) // a long log must not hide a deletion
-	if view.FollowsOutput {
-		roomForActs = min(roomForActs, maxActLinesAfterOutput)
-	}
-	acts := fitActs(save, o, roomForActs, view)
-	room -= len(acts)
-	if len(verdict) > room {
-		verdict = append(verdict[:room-1], "  … (l prints the rest)")
-	}
-	lines := slices.Concat(head, p.formatHooks(save, room-len(verdict)), verdict, acts, foot)
+	body := p.fitBody(save, room, view)
+	lines := slices.Concat(head, p.formatHooks(save, room-len(body)), body, foot)
 	for i, line := range lines {
 		lines[i] = ansi.Truncate(strings.ReplaceAll(line, "\t", " "), columns, "…")
 	}
 	return lines[max(len(lines)-view.Rows, 0):]
+}
+
+// fitBody returns at most room lines. A long part leaves a few rows to the start of the later ones, but
+// never more than half of its own. So many lint errors don't hide the next step, nor many findings a deletion.
+func (p *printer) fitBody(save report.Save, room int, view DevView) []string {
+	next := p.wrapDetails(formatNext(save))
+	warnings := p.formatWarnings(save, view)
+	urgentActs := countUrgentLines(save, p.Options, view)
+	var body []string
+	add := func(part []string, reserved int) {
+		left := room - len(body)
+		body = append(body, p.cutLines(part, left-min(reserved, left/2), view)...)
+	}
+	add(p.formatCause(save), len(next)+min(len(warnings), 1)+min(urgentActs, 1))
+	add(next, 0)
+	if view.FollowsOutput {
+		room = min(room, len(body)+maxLinesAfterOutput)
+	}
+	add(warnings, urgentActs)
+	return append(body, fitActs(save, p.Options, room-len(body), view)...)
+}
+
+// cutLines returns at most room lines. The last one counts the missing ones.
+func (p *printer) cutLines(lines []string, room int, view DevView) []string {
+	if len(lines) <= room {
+		return lines
+	}
+	if room == 0 {
+		return nil
+	}
+	rest := actIndent + "… " + wording.Count(len(lines)-room+1, "more line")
+	if view.HasKeys {
+		rest += " (" + logKey + " prints the rest)"
+	}
+	return append(lines[:room-1], printers.Paint(p.Paint.Comment, rest))
 }
 
 func (p *printer) formatTitle(save report.Save) string {
@@ -104,29 +97,55 @@ func (p *printer) formatSteps(steps []readiness.Step) string {
 	return line.String()
 }
 
-func (p *printer) formatVerdict(save report.Save) string {
+// formatCause leaves out the lines of a log, except for the quoted error.
+func (p *printer) formatCause(save report.Save) []string {
 	mark := printers.MarkProblem
-	text := formatCause(save)
 	switch {
 	case save.IsReady:
 		mark = printers.MarkDone
-		text = "The application is ready."
 	case save.IsOpen():
 		mark = printers.MarkWaiting
-		text = cmp.Or(save.Activity, "working")
 	}
-	lines := []string{p.Paint.Mark(mark) + " " + p.Options.Names.Shorten(addDetails(text, save))}
+	if save.Trouble != nil {
+		brief := *save.Trouble
+		brief.Summary = printers.OmitLog(brief.Summary)
+		save.Trouble = &brief
+	}
+	text := p.Paint.Mark(mark) + " " + p.Options.Names.Shorten(joinParagraph(listCause(save)))
+	return printers.Wrap(text, p.Options.TerminalColumns(), printers.Gap)
+}
+
+func (p *printer) formatWarnings(save report.Save, view DevView) []string {
+	remarks := countKnownFindings(save)
+	if remarks != nil && view.HasKeys {
+		remarks[0] += " (" + logKey + " prints them)"
+	}
 	for _, note := range save.Notes {
-		lines = append(lines, "  "+printers.Paint(p.Paint.Comment, "note: "+printers.CleanCell(note)))
+		remarks = append(remarks, "note: "+note)
 	}
-	return strings.Join(lines, "\n")
+	var lines []string
+	for _, line := range p.wrapDetails(listWarnings(save)) {
+		lines = append(lines, printers.Paint(p.Paint.Warn, line))
+	}
+	for _, line := range p.wrapDetails(remarks) {
+		lines = append(lines, printers.Paint(p.Paint.Comment, line))
+	}
+	return lines
+}
+
+// wrapDetails returns the escaped and indented lines of texts below the headline.
+func (p *printer) wrapDetails(texts []string) []string {
+	if len(texts) == 0 {
+		return nil
+	}
+	return printers.Wrap(actIndent+p.Options.Names.Shorten(joinParagraph(texts)), p.Options.TerminalColumns(), printers.Gap)
 }
 
 func (p *printer) formatKeys(save report.Save, hasKeys bool) string {
 	if !hasKeys {
 		return printers.Paint(p.Paint.Comment, "Ctrl-C quits.")
 	}
-	keys := diffKey + " diff  u queue  s snapshots  v values  r render  l log  q quit"
+	keys := diffKey + " diff  u queue  s snapshots  v values  r render  " + logKey + " log  q quit"
 	if slices.ContainsFunc(save.Hooks, func(h report.HookRow) bool { return h.Run > 0 }) {
 		keys = "b debug a hook  " + keys
 	}

@@ -42,7 +42,7 @@ func TestDevScreen(t *testing.T) {
 func TestDevScreenFitsAndKeepsTheFailure(t *testing.T) {
 	save := newFailedSave()
 	save.Hooks = append(slices.Repeat(save.Hooks[:1], 30), save.Hooks...)
-	save.Log = []string{strings.Repeat("a long line ", 20)}
+	save.Trouble = &report.Trouble{Summary: []string{strings.Repeat("a long line ", 20)}}
 	save.Acts = newAppliedActs()
 	for rows := 1; rows < 50; rows++ {
 		lines := DevScreen(save, printers.Options{Terminal: true, Columns: 60}, DevView{Rows: rows, HasKeys: true})
@@ -136,4 +136,57 @@ func TestCachedScreenFollowsActsAndWidth(t *testing.T) {
 		o := printers.Options{Columns: step.columns}
 		assert.Equal(t, DevScreen(save, o, DevView{Rows: 23}), DevScreen(save, o, cached), step)
 	}
+}
+
+func newCrashedSave() report.Save {
+	save := report.Save{Instance: "sandbox.test", Number: 3}
+	save.Cause = "its containers have failed too often\n  condition Available=True\n  condition Progressing=True"
+	save.Trouble = &report.Trouble{
+		Workload:   "Deployment sandbox/web",
+		File:       "templates/web.yaml",
+		Summary:    []string{"container web: out of memory", "log: no table carts", "other lines in the log of Pod web-1:", "  starting"},
+		IsCause:    true,
+		AlsoFailed: []string{"Job sandbox/check"},
+	}
+	save.Next = "raise the memory limit of container web"
+	save.NewFindings = []report.Finding{{
+		Severity: report.Warning,
+		Rule:     "undeclared-value",
+		File:     "templates/config.yaml",
+		Line:     7,
+		Text:     ".Values.loglevel is not declared: did you mean logLevel?",
+	}}
+	save.KnownFindings = []report.Finding{{Severity: report.Warning, Rule: "pdb", Text: "wanted a PodDisruptionBudget"}}
+	save.Acts = newAppliedActs()
+	for i := range 30 {
+		name := fmt.Sprint("part", i)
+		save.Acts = append(save.Acts, newWriteAct(plan.OpUpdate, "ConfigMap", name, newData("old"), newData(name)))
+	}
+	return save
+}
+
+func TestScreenBeginsWithTheCauseAndEndsWithTheDiff(t *testing.T) {
+	printertest.GoldenOnTerminals(t, "package-dev-crash", func(o printers.Options) error {
+		save := newCrashedSave()
+		save.Time = o.Now
+		fmt.Fprintln(o.Out, strings.Join(DevScreen(save, o, DevView{Rows: 23, HasKeys: true}), "\n"))
+		save.Acts = nil
+		return FullVerdict(save, o)
+	})
+}
+
+func TestLongPartOfTheScreenLeavesRoomForTheNextOne(t *testing.T) {
+	draw := func(save report.Save) string {
+		return strings.Join(DevScreen(save, printers.Options{Terminal: true, Columns: 80}, DevView{Rows: 23, HasKeys: true}), "\n")
+	}
+	save := newCrashedSave()
+	save.NewFindings = append(slices.Repeat(save.KnownFindings, 30), save.NewFindings...)
+	assert.Regexp(t, `(?s)no table carts.*Next: .*logLevel.*more lines \(l prints.*! Service.*- PersistentVolumeClaim`, draw(save))
+
+	save.Trouble = nil
+	save.Cause = strings.Repeat("an error\n", 12) + "the last error"
+	assert.Regexp(t, `(?s)the last error.*Next: `, draw(save))
+
+	save.Cause = strings.Repeat("an error\n", 40)
+	assert.Regexp(t, `(?s)an error.*more lines \(l prints.*Next: .*more lines \(l prints.*1 deleted`, draw(save))
 }

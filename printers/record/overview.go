@@ -83,10 +83,7 @@ func withSummary(o facts.ObjectStatus) facts.ObjectStatus {
 
 // omitLog returns the start of a cause, without the indented lines of a log and their heading.
 func omitLog(cause []string) []string {
-	i := slices.IndexFunc(cause, func(line string) bool { return strings.HasPrefix(line, " ") })
-	if i > 1 {
-		cause = cause[:i-1]
-	}
+	cause = printers.OmitLog(cause)
 	return cause[:min(len(cause), maxCauseLines)]
 }
 

@@ -30,19 +30,19 @@ type devOptions struct {
 const devHelp = `Installs a test instance of the package in DIR, and updates it whenever a file is saved.
 Go hooks are built outside DIR. A save with errors of the compiler or of lint isn't applied.
 Hooks run on this machine and see the cluster.
-The command needs no controller. Ctrl-C removes the instance.
+The command needs no controller. Ctrl-C removes the instance, and names the PVCs that stay.
 
 Each save gets one verdict: it is ready, or it has failed for a cause. A crashed container
-adds the end of its masked log. Below the verdict, the save's changes follow as in "diff",
-with secrets masked. Warnings and deletions come first, and don't stop the command. Off a
-terminal, the verdict follows a timeline, which leaves out retries. A terminal shows one
-live screen, with these keys:
+adds the error from its masked log. The next step, new findings of lint and other warnings
+follow. Then come the save's changes as in "diff", with secrets masked and deletions first.
+Warnings don't stop the command. Off a terminal, the verdict follows a timeline, which
+leaves out retries. A terminal shows one live screen, with these keys:
 
   b  replay a hook's last run in delve, in pdb or with the shell's -x
   d  print all changes of the save
   u  print the queue           s  print the snapshots
   v  print the values          r  print the rendered objects
-  l  print the log             q  quit, like Ctrl-C
+  l  print log and verdict     q  quit, like Ctrl-C
 
 --show-secrets unmasks a save's changes and rendering errors, and the output of s, v and r.
 b then gives the hook real secrets instead of stand-ins. The timeline and logs stay masked.

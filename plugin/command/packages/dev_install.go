@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/verdict"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -52,6 +53,7 @@ func (s *devSession) installCopy(ctx context.Context, display devDisplay) error 
 	if err := s.check(ctx); err != nil {
 		return err
 	}
+	s.claims.NoteStatefulSets(ctx) // this save may delete one
 	return s.install(ctx)
 }
 
@@ -76,7 +78,7 @@ func (s *devSession) compile(ctx context.Context, display devDisplay) error {
 	return err
 }
 
-// check lints the package, and returns its errors. It prints the warnings that the previous save didn't have.
+// check lints the package, and returns its errors. It adds the other findings to the save.
 func (s *devSession) check(ctx context.Context) error {
 	found, err := s.lint.inspect(ctx, s.env)
 	if err != nil {
@@ -90,12 +92,9 @@ func (s *devSession) check(ctx context.Context) error {
 			failures = append(failures, errors.New(f.String()))
 			continue
 		}
-		if !slices.Contains(s.warnings, f) {
-			s.env.Note("%s", f)
-		}
 		warnings = append(warnings, f)
 	}
-	s.warnings = warnings
+	s.save.NewFindings, s.save.KnownFindings = verdict.SplitFindings(warnings, s.findings)
 	return errors.Join(failures...)
 }
 
@@ -109,7 +108,7 @@ func (s *devSession) install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	prepared, _, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: s.lint.in.format}) // check has printed the findings
+	prepared, _, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: s.lint.in.format}) // check has reported the findings
 	if err != nil {
 		return err
 	}

@@ -70,7 +70,7 @@ func (s *devSession) printObjects(ctx context.Context, _ printers.Options) error
 	return err
 }
 
-// printLog prints the timeline of the last save, and its complete verdict.
+// printLog prints the timeline of the last save, and its complete verdict with all findings of lint.
 func (s *devSession) printLog(ctx context.Context, to printers.Options) error {
 	logs, err := readDevLogs(ctx, s.runtime, s.save.Instance, journal.Query{Since: s.save.Time.Truncate(time.Second)})
 	if err != nil {
@@ -79,5 +79,5 @@ func (s *devSession) printLog(ctx context.Context, to printers.Options) error {
 	if err := packageprinters.Timeline(logs.Items, to); err != nil {
 		return err
 	}
-	return packageprinters.Verdict(s.save, to)
+	return packageprinters.FullVerdict(s.save, to)
 }

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -19,12 +23,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-const (
-	// devRemovalTimeout limits the removal of the test instance.
-	devRemovalTimeout = 2 * time.Minute
-	// devRefreshInterval is the time between two looks at the instance.
-	devRefreshInterval = 200 * time.Millisecond
-)
+// devRefreshInterval is the time between two looks at the instance.
+const devRefreshInterval = 200 * time.Millisecond
 
 // devDisplay shows the saves of a session.
 type devDisplay interface {
@@ -40,18 +40,21 @@ type devSession struct {
 	cluster *cluster.Client
 	guest   *serve.Guest
 	runtime debug.Client
+	claims  *objects.ClaimFinder
 
 	save report.Save
 	// observer is nil unless the last save is installed.
-	observer   *verdict.Observer
-	warnings   []report.Finding // of the previous save
-	copies     []string         // of the sources, the newest last
-	hookValues []report.Act     // of the earlier saves
+	observer *verdict.Observer
+	// findings are those of the last save that was installed and got a verdict.
+	findings   []report.Finding
+	copies     []string     // of the sources, the newest last
+	hookValues []report.Act // of the earlier saves
 }
 
 // run applies every save until ctx ends or the user quits. Then it removes the instance.
 func (s *devSession) run(ctx context.Context) error {
 	s.runtime = debug.Client{Transport: debug.Local{Handler: debug.Handler(s.guest)}, Masker: s.env.Masker(false)}
+	s.claims = objects.NewClaimFinder(s.cluster, s.instance.Namespace, s.instance.Name)
 	s.save.Instance = s.instance.String()
 	watching, quit := context.WithCancel(ctx)
 	var watcher sync.WaitGroup
@@ -113,9 +116,14 @@ func (s *devSession) startSave(ctx context.Context, display devDisplay) error {
 	if s.observer != nil {
 		s.hookValues = s.observer.HookValues()
 	}
+	if s.observer != nil && !s.save.IsOpen() { // lint skips checks after an error, and editors save twice
+		s.findings = slices.Concat(s.save.NewFindings, s.save.KnownFindings)
+	}
 	s.observer = nil
 	s.save.Number++
 	s.save.BuildWarnings = nil
+	s.save.NewFindings = nil
+	s.save.KnownFindings = nil
 	s.save.Time = s.env.Clock.Now()
 	s.save.SaveResult = verdict.ForLint("")
 	if err := display.update(ctx, s.save); err != nil {
@@ -127,18 +135,24 @@ func (s *devSession) startSave(ctx context.Context, display devDisplay) error {
 		}
 		s.save.SaveResult = verdict.ForLint(s.env.Masker(s.lint.in.showSecrets).Scrub(err.Error()))
 	} else {
-		s.observer = &verdict.Observer{
-			Name:          s.save.Instance,
-			Runtime:       s.runtime,
-			Cluster:       s.cluster,
-			Clock:         s.env.Clock,
-			Templates:     s.mapTemplates,
-			Acts:          s.guest.Acts,
-			EarlierValues: s.hookValues,
-			RenderError:   s.guest.RenderError,
-		}
+		s.observer = s.newObserver()
 	}
 	return s.refresh(ctx, display)
+}
+
+func (s *devSession) newObserver() *verdict.Observer {
+	return &verdict.Observer{
+		Name:          s.save.Instance,
+		Runtime:       s.runtime,
+		Cluster:       s.cluster,
+		Clock:         s.env.Clock,
+		Masker:        func() mask.Masker { return s.guest.Hide(s.save.Instance).Masker },
+		Commands:      cause.Commands{Plugin: s.env.Name, Flags: s.env.Host().ClusterFlags(host.Defaults{}).Suffix()},
+		Templates:     s.mapTemplates,
+		Acts:          s.guest.Acts,
+		EarlierValues: s.hookValues,
+		RenderError:   s.guest.RenderError,
+	}
 }
 
 func (s *devSession) mapTemplates(ctx context.Context) (map[string]string, error) {
@@ -168,22 +182,4 @@ func (s *devSession) refresh(ctx context.Context, display devDisplay) (err error
 		return nil
 	}
 	return display.update(ctx, s.save)
-}
-
-// remove uninstalls the instance. It prints the timeline meanwhile, because delete hooks can fail.
-func (s *devSession) remove(ctx context.Context) error {
-	if s.keep {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, devRemovalTimeout)
-	defer cancel()
-	if err := objects.CheckFree(ctx, s.cluster, s.instance.Namespace, s.instance.Name); err != nil {
-		return fmt.Errorf("the instance %s stays, because a controller may run it now: %w", s.instance, err)
-	}
-	stop := s.followTimeline(ctx)
-	defer stop()
-	if err := s.guest.Uninstall(ctx, s.instance.Namespace, s.instance.Name); err != nil {
-		return fmt.Errorf("remove the instance %s: %w", s.instance, err)
-	}
-	return nil
 }

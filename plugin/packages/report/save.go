@@ -19,6 +19,8 @@ type Save struct {
 	Notes []string
 	// BuildWarnings name the Go sources that the instance doesn't run.
 	BuildWarnings []string
+	// NewFindings are the warnings and notes of lint that the save has added. KnownFindings are the others.
+	NewFindings, KnownFindings []Finding
 	SaveResult
 }
 
@@ -33,12 +35,28 @@ type SaveResult struct {
 	Cause, Activity string
 	// Files are the templates of the objects whose apply has failed.
 	Files []string
-	// Trouble describes a Pod that holds up the save. Log is the end of its masked log.
-	Trouble  string
-	Log      []string
+	// Trouble is nil unless a workload holds up the save.
+	Trouble *Trouble
+	// Next is the next step of "packages explain". It is "" if that step is only to fix the cause or to read the log.
+	Next     string
 	Warnings []string
 	// Acts list what the save did.
 	Acts []Act
+}
+
+// Trouble is what the command status finds in a workload that isn't ready.
+type Trouble struct {
+	// Workload is "KIND NAMESPACE/NAME", or "" if the workloads can't be read. File is its template, if its apply has failed.
+	Workload, File string
+	// Summary is masked, and has at least one line. It begins with the cause, and may end with the indented lines of a log.
+	Summary []string
+	HasLog  bool
+	// IsFailure is set if waiting doesn't help.
+	IsFailure bool
+	// IsCause is set if the Cause or the Activity of the save is about this workload.
+	IsCause bool
+	// AlsoFailed names the other objects whose apply has failed.
+	AlsoFailed []string
 }
 
 // ListChanges returns the acts of the save's applies as a report for the changes view.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -112,6 +113,9 @@ func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 			a.hooks.Stop()
 		}
 	})
+	if r.Guest { // the operations of the previous save would explain a failure of this one
+		r.Store.Track(a.name, api.Tracking{})
+	}
 	if before == nil {
 		return nil // preflight has already deleted unused bundles
 	}

@@ -2,6 +2,7 @@
 // controller: Pods with their logs, events, and Secrets.
 //
 // Flow: Find returns the Applications of a cluster. Their methods read the objects of one of them.
+// A ClaimFinder lists the PVCs that an instance of "packages dev" leaves behind.
 //
 // Invariants:
 //

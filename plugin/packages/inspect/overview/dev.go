@@ -65,3 +65,13 @@ func adaptAdviceToDev(advice string) string {
 		"spec.settings", "the file of --settings",
 	).Replace(advice)
 }
+
+// FindRemedy returns the next step of an explanation, unless it only says to wait or to fix the cause.
+func FindRemedy(o *report.Overview, e *report.Explanation) string {
+	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
+	isLoopTip := isRestless && e.Next == o.Tip
+	if isLoopTip || e.Next == status.FilterTip || adviseOnRight(e.Why) != "" {
+		return e.Next
+	}
+	return ""
+}

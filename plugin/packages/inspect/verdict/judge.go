@@ -71,6 +71,9 @@ func judge(f facts) report.SaveResult {
 		v.Activity = f.explanation.Why
 	}
 	v.Cause = strings.ReplaceAll(v.Cause, f.name+"/templates/", "templates/")
+	if v.Cause != "" {
+		v.Next = overview.FindRemedy(f.overview, f.explanation)
+	}
 	v.Steps = listSteps(v)
 	if v.Step == stepHooks && f.isApplied() { // hooks also run after the apply
 		at := slices.IndexFunc(v.Steps, func(s readiness.Step) bool { return s.Name == stepApply })

@@ -2,17 +2,14 @@ package verdict
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -27,6 +24,10 @@ type Observer struct {
 	Runtime debug.Client
 	Cluster *cluster.Client
 	Clock   clock.PassiveClock
+	// Masker returns the current masker of the instance, for the logs of its Pods.
+	Masker func() mask.Masker
+	// Commands spells the next step.
+	Commands cause.Commands
 	// Templates maps the objects of the save, as "KIND NAME", to their files.
 	Templates func(context.Context) (map[string]string, error)
 	// Acts returns the acts since the package was loaded.
@@ -37,6 +38,7 @@ type Observer struct {
 	RenderError func(name string) string
 
 	last       report.SaveResult
+	failed     []failedObject
 	acts       []report.Act
 	results    map[int]report.RunResult
 	nextPodsAt time.Time
@@ -76,9 +78,10 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 		o.acts = o.Acts(o.Name)
 		v.Acts, _ = compareActs(o.acts, o.EarlierValues, v.IsReady)
 	}
-	if v.Step == stepApply && v.Cause != "" {
-		v.Files = o.findFiles(ctx, v, app.Status.Tracking)
+	if v.Cause != o.last.Cause { // a retry resets the tracking, but keeps the cause
+		o.failed = o.listFailed(ctx, v, app.Status.Tracking)
 	}
+	v.Files = listFiles(o.failed)
 	if f.explanation.AwaitsWorkloads && (v.Step == stepApply || v.Step == stepReady) {
 		err = o.addTrouble(ctx, &v)
 	}
@@ -135,55 +138,5 @@ func (o *Observer) readFailedRuns(ctx context.Context, states []report.HookState
 		}
 	}
 	o.results = results
-	return nil
-}
-
-// findFiles returns the templates of the objects whose apply has failed.
-func (o *Observer) findFiles(ctx context.Context, v report.SaveResult, tracking *api.Tracking) []string {
-	if v.Cause == o.last.Cause || tracking == nil {
-		return o.last.Files
-	}
-	templates, err := o.Templates(ctx)
-	if err != nil {
-		return nil // the cause is this error, and names its template
-	}
-	var files []string
-	for _, operation := range tracking.Report.Operations {
-		file := templates[operation.Kind+" "+operation.Name]
-		if operation.Status == api.OperationFailed && file != "" {
-			files = append(files, file)
-		}
-	}
-	slices.Sort(files)
-	return slices.Compact(files)
-}
-
-// addTrouble adds the cause that "packages explain" finds in the Pods.
-func (o *Observer) addTrouble(ctx context.Context, v *report.SaveResult) error {
-	now := o.Clock.Now()
-	if o.nextPodsAt.IsZero() { // the apply first has to replace the Pods of the previous save
-		o.nextPodsAt = now.Add(podInterval)
-	}
-	if now.Before(o.nextPodsAt) && v.Cause == o.last.Cause {
-		v.Trouble = o.last.Trouble
-		v.Log = o.last.Log
-		return nil
-	}
-	o.nextPodsAt = now.Add(podInterval)
-	apps, err := objects.FindDev(ctx, o.Cluster, o.Runtime, o.Name, now)
-	if err != nil {
-		return err
-	}
-	app, err := apps.Get(ctx, o.Name)
-	if err != nil {
-		return err
-	}
-	found := &report.Explanation{AwaitsWorkloads: true}
-	apps.AddCause(ctx, found, app, o.Runtime.Masker, cause.Commands{}, now)
-	headline := strings.TrimSpace(found.Why)
-	if !strings.Contains(v.Cause, headline) {
-		v.Trouble = headline
-	}
-	v.Log = found.Log
 	return nil
 }

@@ -17,8 +17,16 @@ const lineDelay = 2 * time.Second
 type Transcript struct {
 	pending []pendingLine
 	printed outcome
-	// troubledSave and loggedSave are the last saves for which the trouble and the log of a Pod were printed.
-	troubledSave, loggedSave int
+	// troubles are the printed ones of the last save that had any.
+	troubles []troubleID
+}
+
+// troubleID identifies the trouble of a workload. It leaves out the text, which changes with each restart.
+// All troubles that may end by themselves count as one.
+type troubleID struct {
+	save           int
+	workload, next string
+	hasLog         bool
 }
 
 type pendingLine struct {
@@ -46,34 +54,37 @@ func identify(save report.Save) outcome {
 func (t *Transcript) Update(save report.Save, lines []report.LogLine, now time.Time) ([]report.LogLine, *report.Save) {
 	isNew := !save.IsOpen() && identify(save) != t.printed
 	hasFailed := t.printed.save == save.Number && t.printed.failedStep != ""
-	if hasFailed && !isNew {
+	hasNewTrouble := t.noteTrouble(save) && (!hasFailed || save.Trouble.IsFailure)
+	if hasFailed && !isNew && !hasNewTrouble {
 		return nil, nil // the lines are about retries
 	}
 	t.add(lines, now.Add(lineDelay))
-	save = t.omitPrintedTrouble(save)
 	if isNew {
 		t.printed = identify(save)
 	}
-	hasTrouble := save.Trouble != "" || len(save.Log) > 0
-	if !isNew && !hasTrouble {
+	if !isNew && !hasNewTrouble {
 		return t.take(now), nil
 	}
 	all := t.take(now.Add(lineDelay))
 	return slices.DeleteFunc(all, func(l report.LogLine) bool { return repeatsCause(l, save.SaveResult) }), &save
 }
 
-func (t *Transcript) omitPrintedTrouble(save report.Save) report.Save {
-	if t.troubledSave == save.Number {
-		save.Trouble = ""
-	} else if save.Trouble != "" {
-		t.troubledSave = save.Number
+// noteTrouble reports whether a save has a trouble that it didn't have before.
+func (t *Transcript) noteTrouble(save report.Save) (isNew bool) {
+	if save.Trouble == nil {
+		return false
 	}
-	if t.loggedSave == save.Number {
-		save.Log = nil
-	} else if len(save.Log) > 0 {
-		t.loggedSave = save.Number
+	id := troubleID{save: save.Number, hasLog: save.Trouble.HasLog}
+	if save.Trouble.IsFailure {
+		id.workload = save.Trouble.Workload
+		id.next = save.Next
 	}
-	return save
+	if slices.Contains(t.troubles, id) {
+		return false
+	}
+	t.troubles = slices.DeleteFunc(t.troubles, func(old troubleID) bool { return old.save != save.Number })
+	t.troubles = append(t.troubles, id)
+	return true
 }
 
 // Flush returns the lines that still wait.

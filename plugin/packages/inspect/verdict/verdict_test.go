@@ -70,7 +70,10 @@ func TestFailureOfWorkloadsMustLast(t *testing.T) {
 func TestTranscriptHasEachFailureOnce(t *testing.T) {
 	hook := report.HookRow{HookState: report.HookState{Error: "exit code 1"}, Cause: report.HookCause{Message: "KeyError"}}
 	failed := report.SaveResult{Step: stepHooks, Cause: "KeyError", Hooks: []report.HookRow{hook}}
-	troubled := report.SaveResult{Step: stepApply, Trouble: "no image"}
+	troubled := report.SaveResult{Step: stepApply, Trouble: &report.Trouble{Workload: "a"}}
+	broken := &report.Trouble{Workload: "a", IsFailure: true}
+	crashed := report.SaveResult{Step: stepApply, Cause: "no", Trouble: broken}
+	stuck := report.SaveResult{Step: stepApply, Cause: "no", Trouble: broken, Next: "kubectl delete pod/a-0"}
 	attempt := []report.LogLine{
 		{Source: "hooks/a", Level: "INFO", Message: "Traceback"},
 		{Source: "hooks/a", Level: "INFO", Message: "KeyError"},
@@ -94,11 +97,25 @@ func TestTranscriptHasEachFailureOnce(t *testing.T) {
 		{name: "still ready", save: 2, result: report.SaveResult{IsReady: true}, out: attempt[:1]},
 		{name: "trouble", save: 3, result: troubled, isPrinted: true},
 		{name: "same trouble", save: 3, result: troubled},
-		{name: "a later log", save: 3, result: report.SaveResult{Log: []string{"panic"}}, isPrinted: true},
+		{name: "another starting Pod", save: 3, result: report.SaveResult{Trouble: &report.Trouble{Workload: "b"}}},
+		{name: "a later log", save: 3, result: report.SaveResult{Trouble: &report.Trouble{HasLog: true}}, isPrinted: true},
+		{name: "crash", save: 4, result: crashed, isPrinted: true},
+		{name: "same crash", save: 4, result: crashed},
+		{name: "a next step after the failure", save: 4, result: stuck, isPrinted: true},
+		{name: "same step", save: 4, result: stuck},
 	} {
 		now = now.Add(lineDelay)
 		lines, news := transcript.Update(report.Save{Number: step.save, SaveResult: step.result}, step.in, now)
 		assert.Equal(t, step.out, lines, step.name)
 		assert.Equal(t, step.isPrinted, news != nil, step.name)
+	}
+}
+
+func TestVerdictOnlyHasANextStepThatAddsToTheCause(t *testing.T) {
+	const denied = `User "dev" cannot create resource "jobs" in API group "batch" in the namespace "a"`
+	for why, want := range map[string]string{denied: "a step", "an invalid object": ""} {
+		o := &report.Overview{Queue: []report.QueuedTask{{Queue: "a.b", Task: report.Task{Name: "Run", Error: why}}}}
+		v := judge(facts{name: "a.b", overview: o, explanation: &report.Explanation{Why: why, Next: "a step"}})
+		assert.Equal(t, want, v.Next, why)
 	}
 }
