@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // lookupTemplate copies the password of a Secret that doesn't belong to the package into a file of a ConfigMap.
@@ -69,14 +71,15 @@ func (w *packagesMasking) runDev(t *testing.T) {
 	template := filepath.Join(dir, "templates", "lookup.yaml")
 	writeExample(t, template, lookupTemplate)
 	writeExample(t, filepath.Join(dir, "hooks", "print.sh"), printingHook)
-	stop := w.start(t, log, "packages", "dev", dir, "-n", w.namespace)
+	env := []string{"XDG_RUNTIME_DIR=" + fixture.SocketDir(t)}
+	stop := w.start(t, log, env, "packages", "dev", dir, "-n", w.namespace)
 	awaitSave("is ready")
 	require.NotEmpty(t, w.leak(w.kubectl(t, "get", "configmap", "d8a-test-lookup", "-o", "yaml")))
 
 	writeExample(t, template, strings.Replace(lookupTemplate, "pool = 10", "pool = 20", 1))
 	awaitSave("is ready.*d8a-test-lookup")
 	w.rotateLookedUp(t)
-	w.askDev(t, dir) // the live object has the previous password
+	w.askDev(t, env, dir) // the live object has the previous password
 	writeExample(t, template, crashTemplate)
 	awaitSave("failed.*login refused")
 	stop()
@@ -92,16 +95,16 @@ const printingHook = `#!/bin/sh
 cat "$BINDING_CONTEXT_PATH"
 `
 
-func (w *packagesMasking) askDev(t *testing.T, dir string) {
+func (w *packagesMasking) askDev(t *testing.T, env []string, dir string) {
 	t.Helper()
 	for _, command := range []string{
 		"dump", "queue", "snapshots -o yaml", "render", "diff", "diff --view=server -o json", "values", "explain",
 		"status", "history", "events", "logs", "logs --workloads", "hooks runs -o yaml",
 	} {
 		args := append(strings.Fields("packages "+command), w.namespace+".test")
-		result := w.site.run(t, w.env(), "kubectl-tazuna", args...)
+		result := w.site.run(t, append(w.env(), env...), "kubectl-tazuna", args...)
 		assert.NotContains(t, result.stderr, "error:", command)
 		w.clean(t, command+" under dev", result.stdout+result.stderr)
 	}
-	w.exec(t, nil, "packages", "hooks", "replay", w.namespace+".test", "--bundle", dir)
+	w.exec(t, env, "packages", "hooks", "replay", w.namespace+".test", "--bundle", dir)
 }

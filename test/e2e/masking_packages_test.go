@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -230,7 +231,7 @@ func (w *packagesMasking) controller(t *testing.T) (stop func()) {
 	if w.socket != "" { // otherwise it uses the default socket
 		args = append(args, "--socket", w.socket, "--namespaces", w.namespace)
 	}
-	stop = w.start(t, w.log, args...)
+	stop = w.start(t, w.log, nil, args...)
 	require.Eventually(t, func() bool {
 		return w.site.run(t, w.env(), "kubectl", "get", "applications,packagerepositories").code == 0
 	}, patienceOfPackages, waitPause, "the kinds are not served")
@@ -238,12 +239,12 @@ func (w *packagesMasking) controller(t *testing.T) (stop func()) {
 }
 
 // start runs the plugin until stop is called, and writes its output to a file.
-func (w *packagesMasking) start(t *testing.T, file string, args ...string) (stop func()) {
+func (w *packagesMasking) start(t *testing.T, file string, env []string, args ...string) (stop func()) {
 	t.Helper()
 	log, err := os.Create(file)
 	require.NoError(t, err)
 	command := exec.CommandContext(t.Context(), filepath.Join(w.bin, "kubectl-tazuna"), args...)
-	command.Env = append(os.Environ(), append(w.env(), "TMPDIR="+t.TempDir())...)
+	command.Env = slices.Concat(os.Environ(), w.env(), env, []string{"TMPDIR=" + t.TempDir()})
 	command.Stdout, command.Stderr = log, log
 	require.NoError(t, command.Start())
 	ended := false

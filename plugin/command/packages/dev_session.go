@@ -45,10 +45,10 @@ type devSession struct {
 	save report.Save
 	// observer is nil unless the last save is installed.
 	observer *verdict.Observer
-	// findings are those of the last save that was installed and got a verdict.
+	copies   []string // of the sources, the newest last
+	// findings and hookValues are those of the last save that was installed and got a verdict.
 	findings   []report.Finding
-	copies     []string     // of the sources, the newest last
-	hookValues []report.Act // of the earlier saves
+	hookValues []report.Act
 }
 
 // run applies every save until ctx ends or the user quits. Then it removes the instance.
@@ -113,10 +113,8 @@ func (s *devSession) watch(ctx context.Context, saves <-chan struct{}, display d
 }
 
 func (s *devSession) startSave(ctx context.Context, display devDisplay) error {
-	if s.observer != nil {
-		s.hookValues = s.observer.HookValues()
-	}
 	if s.observer != nil && !s.save.IsOpen() { // lint skips checks after an error, and editors save twice
+		s.hookValues = s.observer.HookValues()
 		s.findings = slices.Concat(s.save.NewFindings, s.save.KnownFindings)
 	}
 	s.observer = nil

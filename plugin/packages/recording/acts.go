@@ -56,7 +56,9 @@ func DescribeWrites(result hook.Result, writes []Write, showsSecrets bool) []rep
 		case w.Operation.Deletes():
 			act.Verb = report.ActDeleted
 		case showsSecrets:
-			act.Content = describeFields(selectContent(w.Operation, mask.Masker{Show: true}))
+			unmasked := m
+			unmasked.Show = true
+			act.Content = describeFields(selectContent(w.Operation, unmasked))
 		case !mask.IsSecretKind(w.Ref.Kind):
 			content := mask.HideNamed(selectContent(w.Operation, m))
 			act.Content = m.Scrub(describeFields(mask.ScrubValue(m, content)))

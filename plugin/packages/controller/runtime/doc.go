@@ -23,7 +23,7 @@
 //	hooks.go     runs one hook, and stores the result in its state (package hookstate)
 //	hook_*.go    queues events and synchronizations, and publishes the states
 //	*acts.go     lists the changes of hooks and applies, for the timeline and for the verdict of a guest
-//	render_error.go  keeps the unmasked error of a rendering for the verdict of a guest
+//	render_*.go  keeps the unmasked error of a rendering for the verdict of a guest
 //	loops.go     records the writes of hooks and applies, and pauses loops (package loop)
 //	disk.go      stores bundles, cleans up after killed processes
 //	scratch.go   temporary directory of this process, cleans up those of killed ones
