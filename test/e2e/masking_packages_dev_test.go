@@ -40,14 +40,14 @@ spec:
     spec: {containers: [{name: worker, image: example.com/worker:1}]}
 `
 
-// rotateLookedUp gives the Secret of lookupTemplate a new password.
-func (w *packagesMasking) rotateLookedUp(t *testing.T) {
+// setLookedUp gives the Secret of lookupTemplate a new password.
+func (w *packagesMasking) setLookedUp(t *testing.T, password string) {
 	t.Helper()
 	secret := m{
 		"apiVersion": "v1",
 		"kind":       "Secret",
 		"metadata":   m{"name": "database"},
-		"stringData": m{"password": w.keep(w.word(16))},
+		"stringData": m{"password": w.keep(password)},
 	}
 	w.kubectl(t, "apply", "--server-side", "-f", w.file(t, "database.json", encode(secret)))
 }
@@ -78,7 +78,7 @@ func (w *packagesMasking) runDev(t *testing.T) {
 
 	writeExample(t, template, strings.Replace(lookupTemplate, "pool = 10", "pool = 20", 1))
 	awaitSave("is ready.*d8a-test-lookup")
-	w.rotateLookedUp(t)
+	w.setLookedUp(t, w.word(16))
 	w.askDev(t, env, dir) // the live object has the previous password
 	writeExample(t, template, crashTemplate)
 	awaitSave("failed.*login refused")

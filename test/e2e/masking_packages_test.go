@@ -61,7 +61,7 @@ func (w *packagesMasking) run(t *testing.T) {
 	for _, name := range names {
 		w.write(t, name)
 	}
-	w.rotateLookedUp(t)
+	w.setLookedUp(t, "WQXZKVJYYJVKZXQW")
 	stop := w.controller(t)
 	w.repositories(t)
 	for _, name := range names {
