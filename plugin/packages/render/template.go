@@ -94,7 +94,7 @@ func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
 	result, err := t.render(ctx, logged)
 	log.flush(r, result, answers.Objects())
 	if err == nil {
-		result.Secrets = answers.Secrets(result.All())
+		r.Tracker.NoteLookups(answers.Secrets(result.All()))
 		err = result.resize(r.Sizes)
 	}
 	if err == nil {
@@ -169,6 +169,8 @@ func scrubbed(err error, masker mask.Masker) error {
 	var template *chart.TemplateError
 	var output *chart.OutputError
 	switch {
+	case errors.As(err, &output) && masker.Show:
+		return output.Unmask()
 	case errors.As(err, &output):
 		return output // its text has no values
 	case errors.As(err, &template):

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -48,11 +49,12 @@ func (r *Runtime) load(a *app, register bool) task {
 func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) {
 	d := v.desired
 	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{
-		Namespace: d.Namespace,
-		Name:      d.Name,
-		Hooks:     r.Options.Run,
-		Masker:    r.Masker,
-		Tracker:   v.tracker,
+		Namespace:    d.Namespace,
+		Name:         d.Name,
+		Hooks:        r.Options.Run,
+		Masker:       r.Masker,
+		Tracker:      v.tracker,
+		ShowsSecrets: r.ShowsSecrets,
 	})
 	if err != nil {
 		return nil, err
@@ -105,11 +107,15 @@ func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 		a.loaded = loaded
 		a.stale = false
 		a.acts = nil
+		a.renderError = ""
 		a.hooks = hookstate.New(loaded.Hooks())
 		if a.machine.State() == lifecycle.Removing {
 			a.hooks.Stop()
 		}
 	})
+	if r.Guest { // the operations of the previous save would explain a failure of this one
+		r.Store.Track(a.name, api.Tracking{})
+	}
 	if before == nil {
 		return nil // preflight has already deleted unused bundles
 	}

@@ -4,11 +4,13 @@
 //
 //	debug.Client, Pods ──Observer──► overview.Explain, hook states ──judge──► report.SaveResult
 //	the acts of the runtime ──compareActs──► report.SaveResult.Acts
+//	the failed operations, the most telling workload ──addTrouble──► report.SaveResult.Trouble and Next
+//	the findings of lint ──SplitFindings──► the new ones of a report.Save
 //	log lines, report.Save ──Transcript──► the lines and verdicts to print off a terminal
 //
 // # Invariants
 //
-//   - All input is masked already.
+//   - All input is masked already, unless the user has set --show-secrets.
 //   - A result of an earlier save is never the verdict of a later one.
 //   - A transcript has each failure once, however often the controller retries.
 package verdict
