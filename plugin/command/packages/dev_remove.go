@@ -3,10 +3,10 @@ package packages
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 )
 
@@ -48,9 +48,8 @@ func (s *devSession) printRemainingClaims(ctx context.Context) {
 	if len(names) == 0 {
 		return
 	}
-	flags := s.env.Host().ClusterFlags(host.Defaults{}).Suffix()
+	command := slices.Concat([]string{"delete", "pvc"}, names, []string{"-n", s.instance.Namespace})
 	s.env.Note("These PVCs stay in namespace %s: %s.\n"+
-		"The next start uses their data, but may generate new passwords. To delete the data:\n"+
-		"  kubectl delete pvc %s -n %[1]s%[4]s",
-		s.instance.Namespace, strings.Join(names, ", "), strings.Join(names, " "), flags)
+		"The next start uses their data, but may generate new passwords. To delete the data:\n  %s",
+		s.instance.Namespace, strings.Join(names, ", "), s.env.Commands().Kubectl(command...))
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
@@ -145,7 +144,7 @@ func (s *devSession) newObserver() *verdict.Observer {
 		Cluster:       s.cluster,
 		Clock:         s.env.Clock,
 		Masker:        func() mask.Masker { return s.guest.Hide(s.save.Instance).Masker },
-		Commands:      cause.Commands{Plugin: s.env.Name, Flags: s.env.Host().ClusterFlags(host.Defaults{}).Suffix()},
+		Commands:      cause.Commands{Builder: s.env.Commands()},
 		Templates:     s.mapTemplates,
 		Acts:          s.guest.Acts,
 		EarlierValues: s.hookValues,

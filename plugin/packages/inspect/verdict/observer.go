@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // podInterval is the time between two looks at the Pods of an instance that waits for them.
@@ -73,7 +72,7 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 		Instance:    instance,
 		Queues:      queues,
 	}, o.Clock.Now())
-	f.explanation = overview.Explain(f.overview, shell.Builder{})
+	f.explanation = overview.Explain(f.overview, o.Commands.Builder)
 	v := o.awaitWorkloads(judge(f))
 	if v.Step != stepLoad { // until then, the acts are those of an earlier save
 		o.acts = o.Acts(o.Name)
