@@ -98,11 +98,16 @@ func rewrite[T any](value T, replace func(key string, value any) (any, bool)) T 
 
 var yamlStructure = regexp.MustCompile(`^[ \t]*(- +)*([a-zA-Z][\w./-]{0,62}:( +|$))?([|>][-+]?$|["'\[{#])?`)
 
-// YAMLLine hides a line of invalid YAML, except its indentation, its key and the signs that the parser reads.
-func YAMLLine(line string) string {
+// YAMLLine hides a line of invalid YAML, except its indentation, its key and the signs that the parser reads. A later
+// line of a secret may look like a key, so the caller must know the key from another place.
+func YAMLLine(line string, isKnownKey func(key string) bool) string {
 	line = strings.TrimRight(line, " \r")
-	structure := yamlStructure.FindString(line)
+	parts := yamlStructure.FindStringSubmatch(line)
+	structure := parts[0]
 	value := line[len(structure):]
+	if key, _, hasKey := strings.Cut(parts[2], ":"); hasKey && !isKnownKey(key) {
+		structure = strings.Replace(structure, key, Hidden, 1)
+	}
 	structure = HideGeneratedWords(structure)
 	switch {
 	case value == "":

@@ -61,7 +61,7 @@ func (w *packagesMasking) run(t *testing.T) {
 	for _, name := range names {
 		w.write(t, name)
 	}
-	w.setLookedUp(t, "WQXZKVJYYJVKZXQW")
+	w.setLookedUp(t, w.word(16))
 	stop := w.controller(t)
 	w.repositories(t)
 	for _, name := range names {

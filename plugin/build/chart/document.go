@@ -48,7 +48,7 @@ func splitDocuments(file, text string) (all []document) {
 
 // loadAll reads documents on all cores, and keeps their order. An error is an *OutputError.
 func loadAll(
-	all []document, load func(document) (object.Set, []yamlio.Finding),
+	all []document, isKnownKey keyTest, load func(document) (object.Set, []yamlio.Finding),
 ) (set object.Set, err error) {
 	sets := make([]object.Set, len(all))
 	faults := make([][]yamlio.Finding, len(all))
@@ -65,17 +65,18 @@ func loadAll(
 		set.Objects = append(set.Objects, one.Objects...)
 		set.Warnings = append(set.Warnings, one.Warnings...)
 	}
-	return set, newOutputError(all, faults)
+	return set, newOutputError(all, faults, isKnownKey)
 }
 
 // newOutputError returns nil if no document has a fault. The first fault of each document gets an excerpt.
-func newOutputError(all []document, faults [][]yamlio.Finding) error {
+func newOutputError(all []document, faults [][]yamlio.Finding, isKnownKey keyTest) error {
 	invalid := &OutputError{}
 	for i, found := range faults {
 		if len(found) == 0 {
 			continue
 		}
-		excerpt := all[i].cutExcerpt(found[0].Line)
+		all[i].addKeys(found, isKnownKey)
+		excerpt := all[i].cutExcerpt(found[0].Line, isKnownKey)
 		found[0].Text += excerpt.Masked
 		invalid.Findings = append(invalid.Findings, found...)
 		if excerpt.Masked != excerpt.Plain {
@@ -122,15 +123,22 @@ func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
 		return set, nil
 	}
 	yamlio.SortFindings(r.Faults)
-	lines := strings.Split(d.text, "\n")
-	for i, f := range r.Faults {
+	for i := range r.Faults {
 		r.Faults[i].Document = d.number
-		shown := shownLine(lines, f.Line-r.Offset)
-		if shown != "" {
-			r.Faults[i].Text += ", at " + strconv.Quote(shown)
-		}
 	}
 	return set, r.Faults
+}
+
+// addKeys adds the key of its line to each fault.
+func (d document) addKeys(faults []yamlio.Finding, isKnownKey keyTest) {
+	lines := strings.Split(d.text, "\n")
+	for i, f := range faults {
+		shown := shownLine(lines, f.Line-d.line+1)
+		key := strings.TrimSuffix(strings.TrimLeft(shown, " \t-"), ":")
+		if shown != "" && isKnownKey(key) {
+			faults[i].Text += ", at " + strconv.Quote(shown)
+		}
+	}
 }
 
 // shownLine returns the key of a rendered line without its value. Rendered text may

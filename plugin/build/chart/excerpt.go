@@ -3,6 +3,7 @@ package chart
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,8 +19,30 @@ type Excerpt struct {
 	Masked, Plain string
 }
 
+// keyTest reports whether a key in the output of a template is known from another place, and so is no part of a secret.
+type keyTest func(key string) bool
+
+// isAnyKey is the keyTest for files that are no templates, or that Helm has already parsed.
+func isAnyKey(string) bool { return true }
+
+// newKeyTest knows the keys that the files of the chart spell out, and those of the values.
+func (c *Chart) newKeyTest(values map[string]any) keyTest {
+	return func(key string) bool { return c.Mentions(key+":", nil) || hasNestedKey(values, key) }
+}
+
+func hasNestedKey(value any, key string) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		_, found := v[key]
+		return found || hasNestedKey(slices.Collect(maps.Values(v)), key)
+	case []any:
+		return slices.ContainsFunc(v, func(item any) bool { return hasNestedKey(item, key) })
+	}
+	return false
+}
+
 // cutExcerpt returns the lines around a line of the template's output.
-func (d document) cutExcerpt(mistake int) Excerpt {
+func (d document) cutExcerpt(mistake int, isKnownKey keyTest) Excerpt {
 	var e Excerpt
 	if mistake < d.line {
 		return e
@@ -35,7 +58,7 @@ func (d document) cutExcerpt(mistake int) Excerpt {
 			mark = ">"
 		}
 		prefix := fmt.Sprintf("\n  %s %3d | ", mark, number)
-		e.Masked += prefix + mask.YAMLLine(line)
+		e.Masked += prefix + mask.YAMLLine(line, isKnownKey)
 		e.Plain += prefix + line
 	}
 	return e

@@ -20,14 +20,14 @@ const notesFile = "NOTES.txt"
 
 // read turns the output of the templates into objects and hooks. texts maps each
 // template to its output.
-func (r *Result) read(texts map[string]string, strictKeys bool) error {
+func (r *Result) read(texts map[string]string, strictKeys bool, isKnownKey keyTest) error {
 	var all []document
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
 		if !isRoots(file) && !strings.HasSuffix(file, notesFile) {
 			all = append(all, splitDocuments(file, texts[file])...)
 		}
 	}
-	set, err := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
+	set, err := loadAll(all, isKnownKey, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
 	r.Warnings = append(r.Warnings, set.Warnings...)
 	for _, o := range set.Objects {
 		hook, isHook, warnings := helm.ReadHook(o)
@@ -58,7 +58,7 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 	for _, f := range files {
 		all = append(all, splitDocuments(f.Filename, string(f.File.Data))...)
 	}
-	set, err := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
+	set, err := loadAll(all, isAnyKey, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
 	r.CRDs = set.Objects
 	r.Warnings = append(r.Warnings, set.Warnings...)
 	return err
@@ -67,7 +67,7 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 // ReadOutput reads the files that "helm template --output-dir" has written, by their path.
 func ReadOutput(texts map[string]string) (*Result, error) {
 	r := &Result{}
-	err := r.read(texts, false)
+	err := r.read(texts, false, isAnyKey)
 	isFromCRDFile := func(o object.Object) bool { return IsCRDFile(o.Origin.File) }
 	for _, o := range r.Objects {
 		if isFromCRDFile(o) {

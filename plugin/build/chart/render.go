@@ -66,7 +66,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		Notes:      texts[prepared.chart.Name()+"/templates/"+notesFile],
 		Generators: generating.called,
 	}
-	if err := result.read(texts, r.StrictKeys); err != nil {
+	if err := result.read(texts, r.StrictKeys, c.newKeyTest(seen)); err != nil {
 		return nil, err
 	}
 	if r.SkipCRDs {
