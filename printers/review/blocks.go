@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -39,6 +40,9 @@ func ListBlocks(r *report.Plan, options printers.Options, fullView string) []Blo
 	}
 	blocks := o.listFindingBlocks(r, fullView != "")
 	for _, e := range entries {
+		if e.isBlock() && fullView != "" { // a small screen may cut the end, and a change says more than the names
+			e.items = append(slice.Filter(e.items, item.isField), slice.Reject(e.items, item.isField)...)
+		}
 		blocks = append(blocks, o.paintBlock(e.topic(), o.entryLines(e)))
 	}
 	return blocks

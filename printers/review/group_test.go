@@ -170,3 +170,10 @@ func TestSelectionListsEachObjectWithAllItsChanges(t *testing.T) {
 	assert.Contains(t, screen, "env[REGION]  north → southwest")
 	assert.Contains(t, screen, "8 of 9 selected")
 }
+
+func TestSmallScreenGetsTheChangeOfABlockBeforeItsNames(t *testing.T) {
+	r := &report.Plan{Objects: []report.Object{updateOf("a", "1", "2"), updateOf("b", "1", "2"), updateOf("c", "1", "2")}}
+	blocks := ListBlocks(r, printers.Options{}, "d")
+	require.Len(t, blocks, 1)
+	assert.Equal(t, []string{"~ 3 ConfigMaps in shop", "    v  1 → 2", "    a, b, c"}, blocks[0].Lines)
+}

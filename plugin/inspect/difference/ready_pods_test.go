@@ -83,6 +83,7 @@ func TestOtherDigestOfTheSameTagIsListed(t *testing.T) {
 	assert.Equal(t, []facts.Difference{{
 		Type: facts.InDigest, Action: facts.Changed, Path: "containers[app].image",
 		Before: "new@sha256:111111111111", After: "new@sha256:222222222222", Kind: "Pod", Name: "good",
+		ShownBefore: "new@sha256:111111111111", ShownAfter: "new@sha256:222222222222",
 	}}, find("new", "web@"+first))
 	assert.Empty(t, find("old", "web@"+first), "another tag")
 	assert.Empty(t, find("new", "mirror/web@"+second), "the same digest from a mirror")
