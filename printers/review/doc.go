@@ -6,6 +6,7 @@
 //	entry.go, item.go, label.go   one object with all its changes
 //	group.go                      the steps of the grouping, which all views share
 //	equal.go, texts.go            which changes are the same, also in the lines of a text
+//	shares.go, alike.go           which of them get a block
 //	version_labels.go, schema.go, predecessor.go   what is counted, or joined with a new name
 //	members.go, places.go, sections.go, restarts.go   how a block names its objects, their containers and their restarts
 //	layout.go, value.go, hunks.go, words.go, fill.go   rows

@@ -14,6 +14,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -176,4 +177,22 @@ func TestSmallScreenGetsTheChangeOfABlockBeforeItsNames(t *testing.T) {
 	blocks := ListBlocks(r, printers.Options{}, "d")
 	require.Len(t, blocks, 1)
 	assert.Equal(t, []string{"~ 3 ConfigMaps in shop", "    v  1 → 2", "    a, b, c"}, blocks[0].Lines)
+}
+
+func TestLargeBlockNamesADozenWorkloadsOnce(t *testing.T) {
+	var all []report.Object
+	for i := range 30 {
+		o := updateOf(fmt.Sprintf("web-%02d", i), "1", "2")
+		o.Kind = "Deployment"
+		o.Differences = []plan.Difference{{At: fieldpath.MakePathOrDie("v"), Verdict: plan.VerdictChange, RestartsPods: true}}
+		all = append(all, o)
+	}
+	screen := show(t, Review, 200, &report.Plan{Objects: all})
+	assert.Equal(t, 12, strings.Count(screen, "web-"))
+	assert.Regexp(t, `restarts their Pods\n.* web-11 and 18 more \(--view text lists them\)\n`, screen)
+
+	for i := range all[2:] {
+		all[i].Differences = nil
+	}
+	assert.Contains(t, show(t, Review, 200, &report.Plan{Objects: all}), "restarts the Pods of web-28, web-29\n")
 }

@@ -142,14 +142,14 @@ func (o layout) listSome(n namer, entries []*entry, limit int) styled {
 	return styled{{Text: n.list(entries[:limit]) + more}, {" (" + o.fullView + " lists them)", styleNote}}
 }
 
-// addNames adds the objects of a block, in a row for each kind of its title. It reports whether it names all of them.
-func (o layout) addNames(block *entry, needsAll bool) (isComplete bool) {
+// addNames adds the objects of a block, in a row for each kind of its title. A large block only gets minNames of them.
+func (o layout) addNames(block *entry, minNames int) (isComplete bool) {
 	n := o.newNamer(block.members)
 	kinds := n.groupByKind(block.members)
 	switch {
 	case o.fitIntoTitle(block.members):
-	case len(block.members) > maxMemberNames && !needsAll:
-		block.addRow(o.listSome(n, block.members, sampleNames))
+	case len(block.members) > max(maxMemberNames, minNames):
+		block.addRow(o.listSome(n, block.members, minNames))
 		return false
 	case len(kinds.keys) > maxTitleKinds:
 		block.addRow(unstyled(n.list(block.members)))

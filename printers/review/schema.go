@@ -55,7 +55,7 @@ func (o layout) takeMinorChanges(entries []*entry) []*entry {
 		sum.add(e.minor)
 	}
 	block := o.newBlock(members)
-	o.addNames(block, false)
+	o.addNames(block, sampleNames)
 	block.addRow(sum.describe(o.fullView))
 	return []*entry{block}
 }

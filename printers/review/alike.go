@@ -1,0 +1,55 @@
+package review
+
+import (
+	"cmp"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// minAlike is the number of objects from which equal creations, deletions and adoptions get a block.
+const minAlike = 4
+
+// foldAlike replaces many creations, deletions or adoptions that have the same line with one block.
+func (o layout) foldAlike(entries []*entry) []*entry {
+	type line struct {
+		op          plan.Op
+		kind, facts string
+		single      *entry
+	}
+	var alike orderedGroups[line, *entry]
+	for _, e := range entries {
+		r := e.object
+		key := line{op: r.Op, kind: r.Kind, facts: e.facts.String()}
+		switch {
+		case len(e.items) > 0 || len(r.HookEvents) > 0 || r.Missing:
+			key.single = e
+		case r.Op == plan.OpAdopt:
+			key.kind = ""
+		case r.Op != plan.OpCreate && r.Op != plan.OpDelete:
+			key.single = e
+		}
+		alike.add(key, e)
+	}
+	blocks := map[*entry]*entry{}
+	for _, members := range alike.groups {
+		if len(members) < minAlike {
+			continue
+		}
+		block := o.newBlock(members)
+		block.facts = members[0].facts
+		block.attention = members[0].attention
+		minNames := len(members)
+		if members[0].object.Op == plan.OpAdopt {
+			minNames = sampleNames
+		}
+		o.addNames(block, minNames)
+		for _, e := range members {
+			blocks[e] = block
+		}
+	}
+	var out []*entry
+	for _, e := range entries {
+		out = append(out, cmp.Or(blocks[e], e))
+	}
+	return removeRepeats(out)
+}
