@@ -81,6 +81,7 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"new-workload-keeps-its-image":      {14, []string{"runs rake holidays:import", "on secrets named feed", "+ 4 ServiceAccounts"}, nil},
 		"one-change-in-many-containers":     {15, []string{"southwest", ":1 → 2", "legacy:3", "in all but export", "container app"}, nil},
 		"variables-show-their-values":       {9, []string{"(from Secret app) → shop.example", "env[OLD]  - true", "env[NEW]  + true"}, []string{"{value"}},
+		"variables-leave-their-secret":      {7, []string{"from Secret app", "new-HOST", "new-ROLE", "new-MODE"}, nil},
 		"one-edit-in-many-lines":            {18, []string{"8.0.0", "in 60 places", "[1m]", "orders_refunded"}, nil},
 		"rare-edit-keeps-its-context":       {24, []string{"search:", "payments:", "reviews:", "audit:"}, nil},
 		"moved-blocks-in-a-text":            {50, []string{"jobs, order", "# often"}, nil},

@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// minContainerItems is the number of changes from which their container is named once, above them.
-const minContainerItems = 3
+// minSectionItems is the number of changes from which their container or their old source is named once, above them.
+const minSectionItems = 3
 
 // section identifies the places of an item. It is empty for an item that needs none.
 func (it item) section() string { return strings.Join(it.where, "\n") }
@@ -17,6 +18,7 @@ func (it item) section() string { return strings.Join(it.where, "\n") }
 // these once. So does an item that some objects lack.
 func sortBySection(items []item) []item {
 	moveContainersToSections(items)
+	moveSourcesToSections(items)
 	sizes := map[string]int{}
 	for _, it := range items {
 		sizes[it.section()]++
@@ -47,12 +49,34 @@ func moveContainersToSections(items []item) {
 		}
 	}
 	for i, changes := range byContainer.groups {
-		if len(changes) < minContainerItems {
+		if len(changes) < minSectionItems {
 			continue
 		}
 		for _, it := range changes {
 			it.label = it.label[1:]
 			it.where = []string{"in container " + byContainer.keys[i]}
+		}
+	}
+}
+
+// moveSourcesToSections takes the old source out of the changes if many variables get a literal in its place.
+func moveSourcesToSections(items []item) {
+	var byHeading orderedGroups[string, *item]
+	for i, it := range items {
+		old, wasSource := it.change.Before.V.(source)
+		_, isLiteral := it.change.After.V.(string)
+		if wasSource && isLiteral && it.brief == nil && !it.asLines && len(it.where) <= 1 {
+			heading := append(slices.Clip(it.where), "instead of values "+strings.Trim(string(old), "()"))
+			byHeading.add(strings.Join(heading, ", "), &items[i])
+		}
+	}
+	for i, changes := range byHeading.groups {
+		if len(changes) < minSectionItems {
+			continue
+		}
+		for _, it := range changes {
+			it.change.Before = fields.Value{}
+			it.where = []string{byHeading.keys[i]}
 		}
 	}
 }

@@ -58,7 +58,7 @@ func describeSource(valueFrom any, showsKey bool) string {
 	}
 	ref := fields.MapAt(from, "fieldRef")
 	if len(from) == 1 && len(ref) == 1 && ref["fieldPath"] != nil {
-		return "the Pod's " + flow(ref["fieldPath"])
+		return "from the Pod's " + flow(ref["fieldPath"])
 	}
 	return "from " + flow(valueFrom)
 }
