@@ -32,9 +32,14 @@ type Overrides struct {
 	KnownImages sets.Set[string]
 }
 
-// HasMissing reports whether this run lacks an override that the record names, or has hashes of.
+// HasMissing reports whether this run lacks an override that the record names, or has hashes of. The values that an
+// undone run gave to a chart don't count, since they never cause a finding.
 func (o Overrides) HasMissing() bool {
-	return len(override.FindMissing(o.LastRun.Overrides, o.Given)) > 0 || len(o.ChangedKeys) > 0
+	mayCauseFinding := func(name string) bool {
+		flag := override.ParseName(name).Flag
+		return o.LastRun.Result != state.ResultUndone || flag == override.FlagImage || flag == override.FlagVar
+	}
+	return slices.ContainsFunc(override.FindMissing(o.LastRun.Overrides, o.Given), mayCauseFinding) || len(o.ChangedKeys) > 0
 }
 
 // WarnAboutDropped returns findings about the overrides of the last run that this run lacks.
