@@ -2,6 +2,7 @@ package review
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -38,11 +39,11 @@ func (o layout) foldAlike(entries []*entry) []*entry {
 		block := o.newBlock(members)
 		block.facts = members[0].facts
 		block.attention = members[0].attention
-		minNames := len(members)
-		if members[0].object.Op == plan.OpAdopt {
-			minNames = sampleNames
+		if members[0].object.Op == plan.OpAdopt { // their names change no decision
+			block.facts = append(slices.Clip(block.facts), piece{" (" + o.fullView + " lists them)", styleNote})
+		} else {
+			o.addNames(block, len(members))
 		}
-		o.addNames(block, minNames)
 		for _, e := range members {
 			blocks[e] = block
 		}
