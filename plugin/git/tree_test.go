@@ -22,7 +22,10 @@ func newRepository(t *testing.T, script string) string {
 	if strings.Contains(script, "ln -s") {
 		fixture.SkipWithoutSymlinks(t)
 	}
-	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	// After a fetch, git may repack in the background, while the test removes the directory.
+	config := filepath.Join(t.TempDir(), "gitconfig")
+	require.NoError(t, os.WriteFile(config, []byte("[maintenance]\nauto = false\n"), 0o600))
+	t.Setenv("GIT_CONFIG_GLOBAL", config)
 	for _, role := range []string{"AUTHOR", "COMMITTER"} {
 		t.Setenv("GIT_"+role+"_NAME", "a")
 		t.Setenv("GIT_"+role+"_EMAIL", "a@example.test")
