@@ -2,9 +2,12 @@ package readiness
 
 import (
 	"cmp"
+	"regexp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
@@ -116,8 +119,8 @@ type Rollout struct {
 	Completed time.Time
 }
 
-// FindRollout reads the status of a workload.
-func FindRollout(workload *unstructured.Unstructured) Rollout {
+// FindRollout reads the status of a workload. pods may be empty.
+func FindRollout(workload *unstructured.Unstructured, pods []Pod) Rollout {
 	status := fields.MapAt(workload.Object, "status")
 	for _, c := range fields.MapsAt(status, "conditions") {
 		if c["type"] != "Progressing" {
@@ -125,6 +128,9 @@ func FindRollout(workload *unstructured.Unstructured) Rollout {
 		}
 		if c["reason"] != "NewReplicaSetAvailable" {
 			return Rollout{IsUnfinished: true}
+		}
+		if isAboutEarlierTemplate(c, pods) {
+			return Rollout{}
 		}
 		completed, _ := time.Parse(time.RFC3339, fields.TextAt(c, "lastUpdateTime")) // zero if it can't be read
 		return Rollout{IsComplete: true, Completed: completed}
@@ -136,4 +142,19 @@ func FindRollout(workload *unstructured.Unstructured) Rollout {
 	}
 	count := counts(workload)
 	return Rollout{IsUnfinished: count("updatedNumberScheduled") < count("desiredNumberScheduled")}
+}
+
+var replicaSetInMessage = regexp.MustCompile(`^ReplicaSet "([^"]+)"`)
+
+// isAboutEarlierTemplate reports whether a condition names another ReplicaSet than that of the new Pods. If the
+// controller's write of the status conflicts at the start of a rollout, it keeps the condition of the last one.
+func isAboutEarlierTemplate(condition map[string]any, pods []Pod) bool {
+	named := replicaSetInMessage.FindStringSubmatch(fields.TextAt(condition, "message"))
+	if named == nil {
+		return false
+	}
+	return slices.ContainsFunc(pods, func(pod Pod) bool {
+		owner := metav1.GetControllerOfNoCopy(pod)
+		return pod.Age == New && owner != nil && owner.Name != named[1]
+	})
 }

@@ -137,7 +137,7 @@ func (f Finder) newSearch(ctx context.Context, recorded *unstructured.Unstructur
 	s.Masker = f.Masker.WithRules(rules.MaskRulesFor(f.Rules, s.workload.Object)).WithRules(f.Past.current().entries[s.ref].MaskRules())
 	s.readSiblings(ctx, c)
 	s.trouble.Pod.Age = s.findAge(c.Trouble.Pod.Unstructured)
-	s.rollout = readiness.FindRollout(s.workload)
+	s.rollout = readiness.FindRollout(s.workload, s.siblings)
 	s.deployers = s.findDeployers()
 	s.hasFailed("the earlier revisions", f.Past.err)
 	return s

@@ -99,7 +99,12 @@ func findWithout(t *testing.T, objects, kind string) Result {
 
 func TestRepairFollowsFromTheTimeOfTheTrouble(t *testing.T) {
 	stuck := newDeployment("new", "reason: ReplicaSetUpdated")
-	done := newDeployment("new", "reason: NewReplicaSetAvailable, lastUpdateTime: '"+clock("10:00:05")+"'")
+	newComplete := func(replicaSet, at string) string {
+		const condition = `reason: NewReplicaSetAvailable, message: 'ReplicaSet %q has successfully progressed.', lastUpdateTime: %q`
+		return newDeployment("new", fmt.Sprintf(condition, replicaSet, clock(at)))
+	}
+	done := newComplete("web-h", "10:00:05")
+	stale := newComplete("web-old", "08:00:05")
 	runs := "state: {running: {startedAt: '" + clock("10:00:03") + "'}}"
 	lostReadiness := newPod("10:00:01", "12:00:00", runs)
 	laterCrash := newPod("12:00:00", "12:00:00", newCrash(0, "12:00:02"))
@@ -109,6 +114,7 @@ func TestRepairFollowsFromTheTimeOfTheTrouble(t *testing.T) {
 		command    string
 	}{
 		"the rollout never ends":       {stuck + newPod("10:00:01", "10:00:01", newCrash(0, "10:00:03")), 1, ""},
+		"the condition is outdated":    {stale + newPod("10:00:01", "10:00:01", newCrash(0, "10:00:03")), 1, ""},
 		"the first Pod still starts":   {stuck + newPod("10:00:01", "10:00:01", runs), 0, ""},
 		"a much later rollout":         {stuck + laterCrash, 0, ""},
 		"it has always crashed":        {done + newPod("10:00:01", "12:00:00", newCrash(29, "12:00:00")), 1, ""},
