@@ -3,7 +3,7 @@ package printers
 import (
 	"github.com/fatih/color"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
 // Mark is the symbol before an object or a field. It has one meaning and one colour on all screens.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 )
 
 // Comment returns the text for information that the coloured lines don't show. It is

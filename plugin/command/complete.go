@@ -10,18 +10,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
 )
 
 // completionTime is the time limit for completions that ask a cluster, because the user
@@ -154,7 +154,7 @@ func (c completer) manifestArguments(cmd *cobra.Command, word string) []cobra.Co
 	var names []string
 	for _, h := range c.listHeaders(cmd) {
 		if h.Manifest == manifest {
-			names = append(names, target.FormatName(h))
+			names = append(names, targeting.FormatName(h))
 		}
 	}
 	isKnown := true // the file may need an environment
@@ -255,7 +255,7 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 		Version:     c.env.Version,
 		Environment: environment,
 		Lenient:     true,
-		Types:       build.ConfigTypes(),
+		Types:       builder.ConfigTypes(),
 	})
 	if err != nil {
 		return nil

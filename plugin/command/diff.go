@@ -7,17 +7,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 

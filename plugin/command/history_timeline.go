@@ -3,7 +3,7 @@ package command
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"

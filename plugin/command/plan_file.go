@@ -10,14 +10,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // listFlagsToSave returns the flags for a saved plan that the user has set, without the secrets in URLs.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input/secretexport"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/secretexport"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/secretsource"
 )
 
 type exportOptions struct {

@@ -21,7 +21,7 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 var testTime = time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)

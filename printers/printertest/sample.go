@@ -3,9 +3,9 @@ package printertest
 import (
 	"testing"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 )
 
 const deploymentLive = `

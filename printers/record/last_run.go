@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )

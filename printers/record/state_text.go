@@ -7,7 +7,7 @@ import (
 
 	"github.com/fatih/color"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

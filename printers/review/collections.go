@@ -1,6 +1,6 @@
 package review
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 
 // orderedGroups collects values by their key, in the order in which the keys first occur.
 type orderedGroups[K comparable, V any] struct {

@@ -3,7 +3,7 @@ package review
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // group says each change once. It is the only place that decides which changes are the same, for all views.

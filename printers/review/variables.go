@@ -3,8 +3,8 @@ package review
 import (
 	"maps"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // source describes where a variable gets its value.

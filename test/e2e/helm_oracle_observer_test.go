@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 )
 
 // chartObserver watches the objects of a random chart in one namespace.

@@ -22,121 +22,121 @@ const module = "github.com/kubectl-tazuna/kubectl-tazuna/"
 // on which layer it is.
 var mayImport = map[string][]string{
 	// Values without access to a cluster.
-	"plugin/object":           {},
-	"plugin/slice":            {},
-	"plugin/mask":             {"plugin/object"},
-	"plugin/object/kinds":     {"plugin/object/fields"},
-	"plugin/object/placement": {},
-	"plugin/object/links":     {"plugin/object/fields"},
-	"plugin/rules/expression": {},
-	"plugin/readiness":        {"plugin/object/fields"},
-	"plugin/host/trace":       {},
-	"plugin/text/yamlio":      {},
-	"plugin/text/errorline":   {},
-	"plugin/text/linediff":    {},
-	"plugin/text/wording":     {},
-	"plugin/text/manual":      {},
-	"plugin/text/shell":       {},
-	"plugin/object/openapi":   {},
-	"plugin/git":              {},
-	"plugin/input/repository": {},
+	"plugin/object":                  {},
+	"plugin/text/slice":              {},
+	"plugin/mask":                    {"plugin/object"},
+	"plugin/object/kinds":            {"plugin/object/fields"},
+	"plugin/object/placement":        {},
+	"plugin/object/links":            {"plugin/object/fields"},
+	"plugin/kube/rules/expression":   {},
+	"plugin/kube/readiness":          {"plugin/object/fields"},
+	"plugin/action/host/trace":       {},
+	"plugin/object/yamlio":           {},
+	"plugin/text/errorline":          {},
+	"plugin/text/linediff":           {},
+	"plugin/text/wording":            {},
+	"plugin/text/manual":             {},
+	"plugin/text/shell":              {},
+	"plugin/object/openapi":          {},
+	"plugin/source/git":              {},
+	"plugin/action/input/repository": {},
 	// Access to the cluster, and the records in it.
-	"plugin/cluster":             {"plugin/object", "plugin/mask"},
-	"plugin/cluster/pods":        {"plugin/cluster", "plugin/object/fields", "plugin/readiness"},
-	"plugin/cluster/podlog":      {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
-	"plugin/inspect/owned":       {"plugin/cluster", "plugin/cluster/pods", "plugin/readiness", "plugin/rules"},
-	"plugin/inspect/cause":       {"plugin/inspect/owned", "plugin/text/errorline", "plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
-	"plugin/inspect/difference":  {"plugin/inspect/cause", "plugin/inspect/facts", "plugin/cluster/pods", "plugin/mask", "plugin/object/fields", "plugin/plan/compare", "plugin/readiness", "plugin/rules", "plugin/state", "plugin/state/history"},
-	"plugin/inspect/warnings":    {"plugin/inspect/owned", "plugin/plan", "plugin/plan/view", "plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
-	"plugin/state":               {"plugin/readiness", "plugin/object", "plugin/mask", "plugin/cluster"},
-	"plugin/state/history":       {"plugin/readiness", "plugin/mask", "plugin/cluster", "plugin/state"},
-	"plugin/state/secrethistory": {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/state/history"},
+	"plugin/kube/cluster":               {"plugin/object", "plugin/mask"},
+	"plugin/kube/cluster/pods":          {"plugin/kube/cluster", "plugin/object/fields", "plugin/kube/readiness"},
+	"plugin/kube/cluster/podlog":        {"plugin/kube/cluster", "plugin/mask", "plugin/kube/cluster/pods"},
+	"plugin/engine/diagnose/owned":      {"plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/kube/readiness", "plugin/kube/rules"},
+	"plugin/engine/diagnose/cause":      {"plugin/engine/diagnose/owned", "plugin/text/errorline", "plugin/object/fields", "plugin/kube/cluster/pods", "plugin/kube/cluster/podlog", "plugin/mask", "plugin/kube/cluster", "plugin/kube/readiness"},
+	"plugin/engine/diagnose/difference": {"plugin/engine/diagnose/cause", "plugin/engine/diagnose/facts", "plugin/kube/cluster/pods", "plugin/mask", "plugin/object/fields", "plugin/engine/plan/compare", "plugin/kube/readiness", "plugin/kube/rules", "plugin/state", "plugin/state/history"},
+	"plugin/engine/diagnose/warnings":   {"plugin/engine/diagnose/owned", "plugin/engine/plan", "plugin/engine/plan/view", "plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/engine/diagnose/cause", "plugin/object/fields", "plugin/kube/readiness"},
+	"plugin/state":                      {"plugin/kube/readiness", "plugin/object", "plugin/mask", "plugin/kube/cluster"},
+	"plugin/state/history":              {"plugin/kube/readiness", "plugin/mask", "plugin/kube/cluster", "plugin/state"},
+	"plugin/state/secrethistory":        {"plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/state/history"},
 	// Helm's conventions, and its releases in a cluster.
-	"plugin/helm":         {"plugin/object", "plugin/text/yamlio"},
-	"plugin/helm/patch":   {"plugin/object"},
-	"plugin/helm/storage": {"plugin/mask", "plugin/helm", "plugin/object", "plugin/cluster"},
+	"plugin/kube/helm":         {"plugin/object", "plugin/object/yamlio"},
+	"plugin/kube/helm/patch":   {"plugin/object"},
+	"plugin/kube/helm/storage": {"plugin/mask", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
 	"plugin/object/fields": {"plugin/object"},
-	"plugin/rules":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/object/fields", "plugin/rules/expression", "plugin/readiness"},
+	"plugin/kube/rules":    {"plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/object/fields", "plugin/kube/rules/expression", "plugin/kube/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
-	"plugin/config/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/config":         {"plugin/plan/failon", "plugin/object", "plugin/mask", "plugin/config/tfstate", "plugin/rules"},
-	"plugin/build":          {"plugin/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/rules", "plugin/config", "plugin/config/tfstate"},
+	"plugin/source/config/tfstate": {"plugin/object", "plugin/mask"},
+	"plugin/source/config":         {"plugin/kube/rules/failon", "plugin/object", "plugin/mask", "plugin/source/config/tfstate", "plugin/kube/rules"},
+	"plugin/source/builder":        {"plugin/kube/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/config/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":           {"plugin/cluster/pods", "plugin/text/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/object/fields", "plugin/rules", "plugin/readiness"},
-	"plugin/plan/compare":   {"plugin/object", "plugin/cluster", "plugin/state", "plugin/object/fields"},
-	"plugin/plan/admission": {"plugin/object", "plugin/object/fields", "plugin/plan"},
-	"plugin/plan/held":      {"plugin/object", "plugin/plan"},
-	"plugin/plan/apierror":  {},
-	"plugin/plan/failon":    {},
-	"plugin/plan/check":     {"plugin/object/fields"},
-	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/plan/order", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
-	"plugin/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/view":      {"plugin/cluster", "plugin/object/fields", "plugin/readiness", "plugin/cluster/pods", "plugin/plan", "plugin/plan/prune"},
-	"plugin/plan/effects":   {"plugin/helm", "plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
-	"plugin/plan/handover":  {"plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
-	"plugin/plan/prune":     {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
+	"plugin/engine/plan":           {"plugin/kube/cluster/pods", "plugin/text/linediff", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/object/fields", "plugin/kube/rules", "plugin/kube/readiness"},
+	"plugin/engine/plan/compare":   {"plugin/object", "plugin/kube/cluster", "plugin/state", "plugin/object/fields"},
+	"plugin/engine/plan/admission": {"plugin/object", "plugin/object/fields", "plugin/engine/plan"},
+	"plugin/engine/plan/held":      {"plugin/object", "plugin/engine/plan"},
+	"plugin/engine/plan/apierror":  {},
+	"plugin/kube/rules/failon":     {},
+	"plugin/engine/plan/check":     {"plugin/object/fields"},
+	"plugin/engine/plan/deletion":  {"plugin/engine/plan/view", "plugin/engine/plan/order", "plugin/state", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/text/wording"},
+	"plugin/engine/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/kube/rules", "plugin/engine/plan"},
+	"plugin/engine/plan/view":      {"plugin/kube/cluster", "plugin/object/fields", "plugin/kube/readiness", "plugin/kube/cluster/pods", "plugin/engine/plan", "plugin/engine/plan/prune"},
+	"plugin/engine/plan/effects":   {"plugin/kube/helm", "plugin/engine/plan/view", "plugin/kube/cluster/pods", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/engine/plan/handover":  {"plugin/engine/plan/view", "plugin/kube/cluster/pods", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/engine/plan/prune":     {"plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/state"},
 	// Waiting knows no cluster, graph or record. Only its observer reads.
-	"plugin/wait":         {"plugin/inspect/facts", "plugin/object", "plugin/object/fields", "plugin/inspect/cause", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/wait/observe": {"plugin/inspect/facts", "plugin/inspect/owned", "plugin/wait", "plugin/cluster", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/inspect/cause", "plugin/plan", "plugin/readiness"},
-	"plugin/apply":        {"plugin/inspect/facts", "plugin/inspect/owned", "plugin/inspect/cause", "plugin/wait", "plugin/wait/observe", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/engine/wait":         {"plugin/engine/diagnose/facts", "plugin/object", "plugin/object/fields", "plugin/engine/diagnose/cause", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/engine/wait/observe": {"plugin/engine/diagnose/facts", "plugin/engine/diagnose/owned", "plugin/engine/wait", "plugin/kube/cluster", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/object", "plugin/engine/diagnose/cause", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/engine/apply":        {"plugin/engine/diagnose/facts", "plugin/engine/diagnose/owned", "plugin/engine/diagnose/cause", "plugin/engine/wait", "plugin/engine/wait/observe", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
 	// The live objects of records, and objects that could be recorded.
-	"plugin/inspect/inventory":   {"plugin/helm", "plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/inspect/facts":       {"plugin/helm", "plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
-	"plugin/inspect/helmrecords": {"plugin/helm", "plugin/host", "plugin/mask", "plugin/cluster", "plugin/plan/compare", "plugin/state", "plugin/state/history", "plugin/inspect/inventory", "plugin/inspect/facts"},
-	"plugin/inspect/logs":        {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
-	"plugin/host":                {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
-	"plugin/input":               {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
-	"plugin/target":              {"plugin/config", "plugin/state"},
+	"plugin/engine/diagnose/inventory":  {"plugin/kube/helm", "plugin/engine/diagnose/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/state", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/engine/diagnose/facts":      {"plugin/kube/helm", "plugin/engine/plan", "plugin/state", "plugin/state/history", "plugin/kube/readiness"},
+	"plugin/action/inspect/helmrecords": {"plugin/kube/helm", "plugin/action/host", "plugin/mask", "plugin/kube/cluster", "plugin/engine/plan/compare", "plugin/state", "plugin/state/history", "plugin/engine/diagnose/inventory", "plugin/engine/diagnose/facts"},
+	"plugin/engine/diagnose/logs":       {"plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/engine/diagnose/inventory"},
+	"plugin/action/host":                {"plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/registry"},
+	"plugin/action/input":               {"plugin/action/host", "plugin/kube/helm", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/cluster", "plugin/state", "plugin/engine/plan", "plugin/action/host/trace", "plugin/source/config/tfstate"},
+	"plugin/action/targeting":           {"plugin/source/config", "plugin/state"},
 	// A run from files to record. The packages below it don't depend on it.
-	"plugin/run": {
-		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/records", "plugin/records/edit", "plugin/inspect/logs",
-		"plugin/inspect/cause", "plugin/inspect/difference", "plugin/inspect/facts", "plugin/wait",
+	"plugin/action/run": {
+		"plugin/action/targeting", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/cluster", "plugin/state",
+		"plugin/engine/plan", "plugin/engine/apply", "plugin/engine/diagnose/inventory", "plugin/action/host/trace", "plugin/kube/readiness", "plugin/object/fields", "plugin/state/history", "plugin/action/host", "plugin/action/input", "plugin/action/records", "plugin/action/records/edit", "plugin/engine/diagnose/logs",
+		"plugin/engine/diagnose/cause", "plugin/engine/diagnose/difference", "plugin/engine/diagnose/facts", "plugin/engine/wait",
 	},
-	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
-	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan", "plugin/state", "plugin/state/history"},
-	"plugin/run/preflight": {"plugin/build", "plugin/host", "plugin/plan", "plugin/state", "plugin/target"},
-	"plugin/run/journal":   {"plugin/apply", "plugin/build/override", "plugin/cluster", "plugin/mask", "plugin/plan", "plugin/readiness", "plugin/state", "plugin/state/history"},
-	"plugin/run/helmcheck": {"plugin/build/chart", "plugin/helm", "plugin/object", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
-	"plugin/run/unchanged": {},
-	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
-	"plugin/run/hooks":     {"plugin/wait", "plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/target", "plugin/readiness", "plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/action/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/diagnose/inventory"},
+	"plugin/action/run/images":    {"plugin/mask", "plugin/source/builder", "plugin/kube/cluster", "plugin/engine/diagnose/inventory", "plugin/action/records", "plugin/object", "plugin/engine/plan", "plugin/state", "plugin/state/history"},
+	"plugin/action/run/preflight": {"plugin/source/builder", "plugin/action/host", "plugin/engine/plan", "plugin/state", "plugin/action/targeting"},
+	"plugin/action/run/journal":   {"plugin/engine/apply", "plugin/source/builder/override", "plugin/kube/cluster", "plugin/mask", "plugin/engine/plan", "plugin/kube/readiness", "plugin/state", "plugin/state/history"},
+	"plugin/action/run/helmcheck": {"plugin/source/builder/chart", "plugin/kube/helm", "plugin/object", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
+	"plugin/action/run/unchanged": {},
+	"plugin/action/run/filetest":  {"plugin/kube/cluster", "plugin/source/config", "plugin/kube/rules/expression"},
+	"plugin/action/run/hooks":     {"plugin/engine/wait", "plugin/kube/readiness", "plugin/engine/diagnose/inventory", "plugin/action/host", "plugin/kube/cluster/podlog", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/chart", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/apply"},
+	"plugin/action/run/rollback":  {"plugin/action/targeting", "plugin/kube/readiness", "plugin/kube/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/engine/plan"},
 	// Commands that plan nothing.
-	"plugin/records":            {"plugin/helm", "plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
-	"plugin/inspect":            {"plugin/run/rollback", "plugin/inspect/owned", "plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
-	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
+	"plugin/action/records":            {"plugin/kube/helm", "plugin/object/fields", "plugin/action/targeting", "plugin/action/host", "plugin/action/input", "plugin/source/config", "plugin/state", "plugin/state/history", "plugin/engine/plan", "plugin/mask", "plugin/kube/cluster", "plugin/engine/diagnose/inventory"},
+	"plugin/action/inspect":            {"plugin/action/run/rollback", "plugin/engine/diagnose/owned", "plugin/source/builder/override", "plugin/action/records", "plugin/engine/diagnose/facts", "plugin/engine/diagnose/warnings", "plugin/object/fields", "plugin/action/targeting", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/action/host", "plugin/action/input", "plugin/source/config", "plugin/state/history", "plugin/engine/plan", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/kube/rules", "plugin/engine/diagnose/inventory", "plugin/engine/diagnose/cause", "plugin/object/fields", "plugin/kube/readiness"},
+	"plugin/action/input/secretexport": {"plugin/action/host", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
-	"plugin/packages/report":    {"plugin/packages/api", "plugin/readiness", "plugin/plan"},
-	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/build/registry"},
-	"plugin/packages/hook":      {"plugin/packages/report", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
-	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
+	"plugin/packages/report":    {"plugin/packages/api", "plugin/kube/readiness", "plugin/engine/plan"},
+	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/source/registry"},
+	"plugin/packages/hook":      {"plugin/packages/report", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/packages/bundle"},
+	"plugin/packages/render":    {"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/source/builder/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
 	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/rules/expression", "plugin/cluster/pods", "plugin/packages/api", "plugin/packages/hook",
+		"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/chart", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/apply", "plugin/kube/readiness", "plugin/kube/rules/expression", "plugin/kube/cluster/pods", "plugin/packages/api", "plugin/packages/hook",
 	},
 	"plugin/packages/author": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release", "plugin/packages/recording",
+		"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/source/builder", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release", "plugin/packages/recording",
 	},
 	"plugin/packages/controller": {
-		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/rules", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/engine/plan", "plugin/kube/readiness", "plugin/kube/rules", "plugin/source/builder", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
-		"plugin/plan", "plugin/object/fields", "plugin/inspect/warnings",
-		"plugin/inspect/cause", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
+		"plugin/engine/plan", "plugin/object/fields", "plugin/engine/diagnose/warnings",
+		"plugin/engine/diagnose/cause", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/kube/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
-		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
+		"plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report", "plugin/inspect/facts", "plugin/readiness"},
-	"printers/printertest": {"printers", "plugin/plan"},
+	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/engine/plan", "plugin/packages/report", "plugin/engine/diagnose/facts", "plugin/kube/readiness"},
+	"printers/printertest": {"printers", "plugin/engine/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/records/edit", "plugin/inspect", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/wait", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "plugin/inspect/facts", "printers",
+		"plugin/action/targeting", "plugin/action/host", "plugin/action/input", "plugin/kube/helm", "plugin/action/run", "plugin/action/records", "plugin/action/records/edit", "plugin/action/inspect", "plugin/engine/diagnose/logs", "plugin/action/input/secretexport", "plugin/packages", "plugin/engine/diagnose/inventory", "plugin/engine/plan", "plugin/engine/apply", "plugin/engine/wait", "plugin/state", "plugin/kube/cluster", "plugin/object", "plugin/mask",
+		"plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/readiness", "plugin/action/host/trace", "plugin/state/history", "plugin/action/input/repository", "plugin/engine/diagnose/cause", "plugin/engine/diagnose/facts", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},
@@ -144,7 +144,7 @@ var mayImport = map[string][]string{
 	"test/tools/image":   {},
 	"test/tools/summary": {},
 	"test/e2e":           {},
-	"test/fixture":       {"plugin/object", "plugin/cluster"},
+	"test/fixture":       {"plugin/object", "plugin/kube/cluster"},
 	"test/house":         {},
 	"test/node":          {},
 	"test/chaos":         {},
@@ -153,12 +153,12 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/slice", "plugin/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/text/shell", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/text/slice", "plugin/source/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/text/shell", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/object/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{
-	"plugin/input/repository", "plugin/config/tfstate", "plugin/input/secretexport", "plugin/cluster/pods", "plugin/cluster/podlog",
-	"plugin/object/fields", "plugin/rules/expression", "plugin/state/history", "plugin/host/trace", "plugin/records/edit",
+	"plugin/action/input/repository", "plugin/source/config/tfstate", "plugin/action/input/secretexport", "plugin/kube/cluster/pods", "plugin/kube/cluster/podlog",
+	"plugin/object/fields", "plugin/kube/rules/expression", "plugin/state/history", "plugin/action/host/trace", "plugin/action/records/edit",
 }
 
 // goPackage has the output of `go list -json` for one package.
@@ -223,16 +223,16 @@ func goPackages(t *testing.T) []goPackage {
 	return packages
 }
 
-// writesYAML lists the only files outside plugin/text/yamlio that import a YAML library. Each needs the
+// writesYAML lists the only files outside plugin/object/yamlio that import a YAML library. Each needs the
 // layout of another program, and none reads the input of a user for its values.
 var writesYAML = []string{
-	"plugin/build/helmfile/template.go",          // toYaml, as in helmfile
-	"plugin/build/kustomize_output.go",           // the nodes of kustomize
-	"plugin/build/override/image.go",             // the nodes of kustomize
+	"plugin/source/builder/helmfile/template.go", // toYaml, as in helmfile
+	"plugin/source/builder/kustomize_output.go",  // the nodes of kustomize
+	"plugin/source/builder/override/image.go",    // the nodes of kustomize
 	"plugin/packages/author/pack/version.go",     // sets one key and keeps all comments
 	"plugin/packages/controller/debug/server.go", // answers as Deckhouse does
 	"plugin/packages/install/print.go",           // as kubectl prints objects
-	"plugin/rules/encode.go",                     // each path on one line
+	"plugin/kube/rules/encode.go",                // each path on one line
 }
 
 func TestOnlyYamlioParsesYAML(t *testing.T) {
@@ -241,18 +241,18 @@ func TestOnlyYamlioParsesYAML(t *testing.T) {
 	for name, text := range textFiles(t) {
 		isProduct := within(name, "plugin") || within(name, "printers") || within(name, "cmd")
 		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
-		if isProduct && isSource && !within(name, "plugin/text/yamlio") && library.MatchString(text) {
+		if isProduct && isSource && !within(name, "plugin/object/yamlio") && library.MatchString(text) {
 			importers = append(importers, name)
 		}
 	}
-	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/text/yamlio")
+	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/object/yamlio")
 }
 
 // The method that opens a log belongs to the client, which most packages import. So the rule is about its name.
 func TestPodsAndLogsHaveOneReader(t *testing.T) {
 	for pattern, allowed := range map[string][]string{
-		`\.OpenLog\b|\.GetLogs\(|(newRequest|JoinPath|SubResource)\(.*"log"`: {"plugin/cluster/logs.go", "plugin/cluster/podlog/lines.go"},
-		`Resource(: |\()"pods"|\.(List|Collect)\(.*pods\.Mapping`:            {"plugin/cluster/logs.go"},
+		`\.OpenLog\b|\.GetLogs\(|(newRequest|JoinPath|SubResource)\(.*"log"`: {"plugin/kube/cluster/logs.go", "plugin/kube/cluster/podlog/lines.go"},
+		`Resource(: |\()"pods"|\.(List|Collect)\(.*pods\.Mapping`:            {"plugin/kube/cluster/logs.go"},
 	} {
 		var found []string
 		use := regexp.MustCompile(pattern)
@@ -261,13 +261,13 @@ func TestPodsAndLogsHaveOneReader(t *testing.T) {
 				found = append(found, name)
 			}
 		}
-		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/cluster/pods, and logs with plugin/cluster/podlog")
+		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/kube/cluster/pods, and logs with plugin/kube/cluster/podlog")
 	}
 }
 
 // Package run has a host.Host for its clock and its cluster, but returns its messages as facts.
 func TestRunPrintsNothing(t *testing.T) {
-	files, err := filepath.Glob("../../plugin/run/*.go")
+	files, err := filepath.Glob("../../plugin/action/run/*.go")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
@@ -287,9 +287,9 @@ func TestRunPassesItsMaskerOn(t *testing.T) {
 		}
 	}
 	assert.ElementsMatch(t, []string{
-		"plugin/command/cli/env.go",       // makes it
-		"plugin/plan/masking.go",          // a plan carries the rules and secrets of its run
-		"plugin/state/storable.go",        // a second check, which must not depend on the run
-		"plugin/build/registry/client.go", // hides its own logins, before the run's masker sees the text
+		"plugin/command/cli/env.go",        // makes it
+		"plugin/engine/plan/masking.go",    // a plan carries the rules and secrets of its run
+		"plugin/state/storable.go",         // a second check, which must not depend on the run
+		"plugin/source/registry/client.go", // hides its own logins, before the run's masker sees the text
 	}, found, "use Host.Masker or Plan.Masker")
 }

@@ -13,7 +13,7 @@ import (
 func TestOneFunctionSetsTheOperation(t *testing.T) {
 	var setters []string
 	eachFunction(t, func(file string, _ *token.FileSet, f *ast.FuncDecl) {
-		if !strings.HasPrefix(file, "plugin/plan/") || strings.HasSuffix(file, "_test.go") {
+		if !strings.HasPrefix(file, "plugin/engine/plan/") || strings.HasSuffix(file, "_test.go") {
 			return
 		}
 		ast.Inspect(f, func(n ast.Node) bool {

@@ -115,7 +115,7 @@ func (s *scenario) record(kind, name string) {
 		require.NoError(s, err)
 		lines = append(lines, line...)
 	}
-	require.NoError(s, os.WriteFile(filepath.Join("..", "..", "plugin", "inspect", "cause", "testdata", name+".jsonl"), lines, 0o600))
+	require.NoError(s, os.WriteFile(filepath.Join("..", "..", "plugin", "engine", "diagnose", "cause", "testdata", name+".jsonl"), lines, 0o600))
 }
 
 // newWorkload returns an object whose Pods have these fields in their spec.

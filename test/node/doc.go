@@ -15,5 +15,5 @@
 //	                        the node and the Pods must reach it. With a login, pull Secrets are tested too
 //
 // With TAZUNA_TEST_UPDATE=1, the tests record the statuses and events of the kubelet in
-// plugin/inspect/cause/testdata, where table tests judge them without a node.
+// plugin/engine/diagnose/cause/testdata, where table tests judge them without a node.
 package node

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host/trace"
 )
 
 // tracing records how long the steps of a run take, and sends the result to a collector

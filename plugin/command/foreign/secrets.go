@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // maxUngroupedFlags is the number of flags that a user can scan without titles.

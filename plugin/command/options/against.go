@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
 // AgainstFlags names the flags that replace the cluster, for messages.

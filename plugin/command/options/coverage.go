@@ -3,8 +3,8 @@ package options
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
@@ -24,6 +23,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
@@ -127,7 +127,7 @@ func (o *hookOptions) loader(env *cli.Env, of *packageOptions) (hook.Loader, err
 	return hook.Loader{
 		Instance:   instance,
 		Namespaces: rule,
-		Kinds:      build.Builtin{}.Namespaced,
+		Kinds:      builder.Builtin{}.Namespaced,
 		Env:        hook.BaseEnv(env.Environ()),
 		Limits:     limits,
 	}, err

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart/apart"
 )
 
 // defaultHookMemory fits into a controller with 1 GiB, along with two render processes.

@@ -6,14 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 )
 
 // platformOptions configure the data that templates read besides their values.
@@ -44,7 +44,7 @@ func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Requ
 		Instance:     render.Instance{Namespace: instance.Namespace, Name: instance.Name},
 		Registry:     render.Registry{Repository: o.repository},
 		Capabilities: chart.Capabilities{KubeVersion: o.kubeVersion},
-		Kinds:        build.Builtin{}.Namespaced,
+		Kinds:        builder.Builtin{}.Namespaced,
 		Masker:       env.Masker(false),
 	}
 	if o.file == "" {

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
 
 // maxPreviewTime limits the wait of a plan for the controller.

@@ -6,15 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/failon"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )

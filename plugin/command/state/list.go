@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )

@@ -9,16 +9,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 func newLock(env *cli.Env) *cobra.Command {
@@ -64,7 +64,7 @@ func (o Selection) lock(ctx context.Context, env *cli.Env, args []string, messag
 
 	mark := edit.NewFreeze(ctx, k, message)
 	replacesMark := len(args) == 1 && len(all) == 1
-	var locked []target.Target
+	var locked []targeting.Target
 	var failed []error
 	for _, rec := range all {
 		if rec.Freeze != nil && !rec.Freeze.IsSame(mark) && !replacesMark {
@@ -77,7 +77,7 @@ func (o Selection) lock(ctx context.Context, env *cli.Env, args []string, messag
 		}
 		locked = append(locked, k.Describe(ctx, rec.Address()))
 	}
-	for _, command := range target.JoinCommands(locked, "state unlock") {
+	for _, command := range targeting.JoinCommands(locked, "state unlock") {
 		env.Note("To allow deployments again, run: %s", command)
 	}
 	return errors.Join(failed...)

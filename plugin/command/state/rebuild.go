@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 

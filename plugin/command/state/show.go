@@ -9,17 +9,17 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
@@ -53,7 +53,7 @@ func (o Selection) show(
 ) error {
 	o.ignoresNamespace = allNamespaces
 	k, rec, err := o.findExisting(ctx, env, manifest)
-	if several, ok := errors.AsType[*target.AmbiguousError](err); ok { // the command only reads
+	if several, ok := errors.AsType[*targeting.AmbiguousError](err); ok { // the command only reads
 		rec, err = joinRecords(ctx, k, manifest, several)
 	}
 	if err != nil {
@@ -121,8 +121,8 @@ func listAuthors(entries []metav1.ManagedFieldsEntry) []compare.Author {
 }
 
 // joinRecords returns a record with the entries of all records that an argument selects.
-func joinRecords(ctx context.Context, k *records.Lookup, word string, several *target.AmbiguousError) (*state.Record, error) {
-	found, err := k.FindRecorded(ctx, k.ParseRequest(target.Show, word))
+func joinRecords(ctx context.Context, k *records.Lookup, word string, several *targeting.AmbiguousError) (*state.Record, error) {
+	found, err := k.FindRecorded(ctx, k.ParseRequest(targeting.Show, word))
 	if err != nil {
 		return nil, err
 	}

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
 // Start plans a run, shows it, asks and executes it. It also returns an error if events are

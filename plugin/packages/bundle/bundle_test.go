@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 

@@ -1,7 +1,7 @@
 package bundle
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 // ParseChangelog parses changelog.yaml. All findings are warnings, because only catalogues use

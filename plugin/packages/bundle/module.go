@@ -3,7 +3,7 @@ package bundle
 import (
 	"io/fs"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 const (

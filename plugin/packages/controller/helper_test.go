@@ -27,7 +27,6 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -35,6 +34,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
 )
 
 // patience limits how long a test waits for an expected change.

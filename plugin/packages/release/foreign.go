@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
 // explainForeign returns why the release must not write an existing object, or "". Like helm install, a

@@ -3,8 +3,8 @@ package report
 import (
 	"crypto/sha256"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 )
 
 // ActVerb is the kind of an Act. The write of an apply has its plan.Op as the verb.

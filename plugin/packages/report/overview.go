@@ -1,6 +1,6 @@
 package report
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 
 // Overview describes one application on one screen.
 type Overview struct {

@@ -3,9 +3,9 @@ package report
 import (
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 )
 
 // Save is one state of the sources that "packages dev" watches.

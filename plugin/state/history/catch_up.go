@@ -1,8 +1,8 @@
 package history
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // catchUp adds the changes of a record that the history lacks. No run may be active.

@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
 )
 
 // newRepository starts a registry on this machine. It returns a repository in it, and a

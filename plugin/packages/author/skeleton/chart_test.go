@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 )
 
 const chartHeader = "-- Chart.yaml --\napiVersion: v2\nname: web\nversion: 1.0.0\n"

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry/archive"
 )
 
 // metadataLimits limits the size of a metadata image, which has texts and pictures for

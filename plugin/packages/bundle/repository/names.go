@@ -3,7 +3,7 @@ package repository
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // node is a schema with the keywords that this package itself needs. Recursive definitions make

@@ -6,8 +6,8 @@ import (
 	"github.com/google/cel-go/cel"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // checkPortable warns about rules that work here but fail on the platform. The platform

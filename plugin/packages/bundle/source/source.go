@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry/archive"
 )
 
 // Opener opens packages.

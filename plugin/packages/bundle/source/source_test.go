@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry/archive"
 )
 
 const definition = "apiVersion: v1\ntype: Application\nname: web\n"

@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
 )
 
 const (

@@ -16,10 +16,10 @@ import (
 	"strings"
 	"syscall"
 
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Transport sends a query to a controller and returns the HTTP status and body. Socket is

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // masking hides the secrets of one application in the parts of an answer.

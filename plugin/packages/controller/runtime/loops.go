@@ -3,7 +3,7 @@ package runtime
 import (
 	"context"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/loop"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"

@@ -3,7 +3,7 @@ package binding
 import (
 	"bytes"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 // Batch is the configuration of a batch binary.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/robfig/cron/v3"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 func (p *parser) schedule(value *yamlio.Node, at string) Schedule {

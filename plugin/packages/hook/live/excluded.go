@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )

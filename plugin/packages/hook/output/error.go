@@ -3,7 +3,7 @@ package output
 import (
 	"errors"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 // faults collects the mistakes in one file of a hook.

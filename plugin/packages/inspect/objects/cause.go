@@ -7,11 +7,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/warnings"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/warnings"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"

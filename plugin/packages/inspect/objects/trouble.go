@@ -6,14 +6,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // FindWorkloadCause explains the most telling workload of an application that isn't ready. It prefers

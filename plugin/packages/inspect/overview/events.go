@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // Events selects the events for an application from all events of a namespace. They are events

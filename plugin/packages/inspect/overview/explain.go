@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // States of a step.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"

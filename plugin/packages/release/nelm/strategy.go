@@ -1,8 +1,8 @@
 package nelm
 
 import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
 // Strategy returns the rules that packages plan and apply follow themselves. Package

@@ -1,0 +1,35 @@
+package input
+
+import (
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+)
+
+func TestStandardInputCanBeLoadedTwice(t *testing.T) {
+	loader := &Loader{Host: host.Host{In: strings.NewReader("kind: A"), Streams: &host.Streams{}}}
+	for range 2 {
+		l, err := loader.Load(Source{Files: []string{"-"}})
+		require.NoError(t, err)
+		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{loader: loader}))
+		require.NoError(t, err)
+		assert.Equal(t, "kind: Akind: A", string(data))
+	}
+}
+
+func TestLenientIsNotSuggestedForATypo(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for field, isSuggested := range map[string]bool{"recursiv": false, "dependsOn": false, "unheardOfField": true} {
+		file := "apiVersion: tazuna.pepabo.com/v1\nkind: Tazuna\nspec: {manifests: [{name: a, type: yaml, path: ., yaml: {" + field + ": x}}]}"
+		require.NoError(t, os.WriteFile(DefaultFile, []byte(file), 0o600))
+		_, err := (&Loader{}).Load(Source{})
+		require.ErrorContains(t, err, "unknown field")
+		assert.Equal(t, isSuggested, strings.Contains(err.Error(), "--lenient"), field)
+	}
+}

@@ -1,0 +1,94 @@
+package inspect
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/owned"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/warnings"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// surveyTimeout limits the search for warnings.
+const surveyTimeout = 30 * time.Second
+
+// survey is the last search for warnings.
+type survey struct {
+	warnings.Result
+	expires     time.Time
+	wasAllReady bool
+}
+
+// look reads and masks the surroundings of the objects for one status.
+type look struct {
+	pods      *pods.Reader
+	owned     owned.Search
+	newFinder func() (cause.Finder, error)
+}
+
+func (r *Set) newLook(ctx context.Context, reader *pods.Reader, namespaces []string) look {
+	search := owned.Search{Namespaces: namespaces, WaitRules: r.Rules.WaitRules, MayListAllKinds: !r.isFollowing}
+	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx, reader, search) })
+	return look{pods: reader, owned: search, newFinder: newFinder}
+}
+
+// findWarnings renews the survey if it is due. The search for causes then shares its lists.
+func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) look {
+	subjects := map[object.Ref]warnings.Subject{}
+	namespaces := sets.New[string]()
+	isAllReady := true
+	for _, o := range objects {
+		isAllReady = isAllReady && o.Status == inventory.Ready
+		if o.Live != nil {
+			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{
+				Live:            o.Live,
+				IsReady:         o.Status == inventory.Ready,
+				StoppedReplicas: o.StoppedReplicas,
+			}
+			namespaces.Insert(o.Live.GetNamespace())
+		}
+	}
+	namespaces.Delete("")
+	start := r.Loader.Clock.Now()
+	if start.Before(r.survey.expires) && isAllReady == r.survey.wasAllReady {
+		return r.newLook(ctx, pods.NewReader(r.Client), sets.List(namespaces))
+	}
+	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), sets.List(namespaces))
+	limited, cancel := context.WithTimeout(ctx, surveyTimeout)
+	defer cancel()
+	result := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start}.Find(limited, subjects)
+	// In a large cluster, a watch repeats these lists less often.
+	pause := min(10*r.Loader.Clock.Since(start), 2*surveyTimeout)
+	r.survey = survey{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}
+	return l
+}
+
+// WarningsUnchecked explains why the last status may lack warnings, or is empty.
+func (r *Set) WarningsUnchecked() string { return r.Loader.Masker(false).Scrub(r.survey.Unchecked) }
+
+// addWarnings gives a ready object its warnings, and the details and the advice of the first one.
+func (r *Set) addWarnings(o *facts.ObjectStatus, commands cause.Commands) {
+	if o.Live == nil || o.Status != inventory.Ready {
+		return
+	}
+	found := r.survey.Warnings[object.RefOf(o.Live.Object)]
+	for _, w := range found {
+		o.Warnings = append(o.Warnings, facts.Warning{
+			Type:    w.Type,
+			Message: w.Message,
+			Time:    w.Time,
+			Next:    w.Advise(commands),
+		})
+	}
+	if len(o.Warnings) > 0 {
+		o.Details = found[0].Details
+		o.Next = o.Warnings[0].Next
+	}
+}

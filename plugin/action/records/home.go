@@ -1,0 +1,100 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// chooseHome returns the namespace of the records: that of the flag, of the environment or of the file.
+func chooseHome(loader *input.Loader, l *input.Loaded) (state.Home, error) {
+	name := loader.RecordNamespace
+	switch {
+	case l.File.IsBuiltIn: // the packages controller has cluster-scoped objects
+		return "", nil
+	case name != "" && len(validation.IsDNS1123Label(name)) > 0:
+		return "", fmt.Errorf("--record-namespace: wanted the name of a namespace, found %q", name)
+	}
+	return state.NewHome(cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)), nil
+}
+
+// listElsewhere returns the records that an address may mean in the other place: the default namespace of records, or
+// else the namespace of its objects. If that is "", it uses the context's. It returns none if the user may not look.
+func (k *Lookup) listElsewhere(ctx context.Context, at state.Address, namespace string) ([]*state.Record, error) {
+	var home state.Home
+	current, _ := k.Client.Namespace()
+	if k.Store.Home == "" {
+		home = state.NewHome(cmp.Or(namespace, current))
+	}
+	if home == k.Store.Home {
+		return nil, nil
+	}
+	var found []*state.Record
+	headers, err := k.ReaderAt(home).List(ctx)
+	for _, h := range headers {
+		if h.Manifest != at.Manifest || (h.Qualifier != at.Qualifier && h.Qualifier != "" && at.Qualifier != "") {
+			continue
+		}
+		rec, readErr := k.ReaderAt(home).Read(ctx, h.Address)
+		// Another team may use the same name for objects in its own namespace.
+		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
+			found = append(found, rec)
+		}
+		if err == nil {
+			err = readErr
+		}
+	}
+	if len(found) > 0 || apierrors.IsForbidden(err) {
+		return found, nil
+	}
+	return nil, err
+}
+
+// FindElsewhere is FindByName for a record in the other place. It returns nil if the record is missing.
+func (k *Lookup) FindElsewhere(ctx context.Context, word string) (*state.Record, error) {
+	q := k.ParseRequest(targeting.Single, word)
+	_, qualifier, _ := strings.Cut(word, "/")
+	found, err := k.listElsewhere(ctx, state.Address{Manifest: q.Manifest, Qualifier: cmp.Or(qualifier, q.Environment)}, "")
+	if len(found) == 0 {
+		return nil, err
+	}
+	if len(found) == 1 { // -e may also mean a record from before the file had environments
+		return found[0], nil
+	}
+	var headers []state.Header
+	byQualifier := map[string]*state.Record{}
+	for _, rec := range found {
+		headers = append(headers, rec.Header())
+		byQualifier[rec.Qualifier] = rec
+	}
+	q.Home = found[0].Home
+	targets, err := targeting.Resolve(q, headers)
+	if err != nil {
+		return nil, &host.Error{Ending: host.Refused, Err: err}
+	}
+	return byQualifier[targets[0].Record.Qualifier], nil
+}
+
+// RefuseIfElsewhere refuses a missing record that may be in the other place.
+func (k *Lookup) RefuseIfElsewhere(ctx context.Context, rec *state.Record, namespace string) error {
+	if rec.Exists {
+		return nil
+	}
+	found, err := k.listElsewhere(ctx, rec.Address(), namespace)
+	if len(found) == 0 {
+		return err
+	}
+	other := found[0]
+	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s",
+		other.Address(), other.Home, k.Store.Home, k.Describe(ctx, other.Address()).MoveCommand(k.Store.Home))
+}

@@ -1,0 +1,104 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// listing is the answer to a list of records.
+type listing struct {
+	headers []state.Header
+	err     error
+}
+
+// listNonPreviews returns the declared environments that aren't previews.
+func (k *Lookup) listNonPreviews() ([]config.Environment, error) {
+	if len(k.Loaded.File.Declared) == 0 {
+		return nil, nil
+	}
+	data, err := os.ReadFile(k.Loaded.Path)
+	return config.LastingEnvironments(data), err
+}
+
+// findEnvironmentsElsewhere returns the records that the file's other environments have outside the
+// namespace of the Lookup. A run with files only looks if the file names such a place: it prunes nothing
+// without -e, and an unchanged run must stay cheap.
+func (k *Lookup) findEnvironmentsElsewhere(
+	ctx context.Context, q targeting.Request, local []state.Header,
+) ([]state.Header, error) {
+	declared := q.File.Declared
+	hasOwnHome := func(e config.Environment) bool { return e.RecordNamespace != "" }
+	if len(declared) == 0 || (q.Use == targeting.Build && !slices.ContainsFunc(declared, hasOwnHome)) {
+		return nil, nil
+	}
+	all, err := k.ListOtherHomes(ctx, "")
+	if apierrors.IsForbidden(err) {
+		all, err = k.listDeclaredHomes(ctx, q.Manifest)
+	}
+	return slice.Filter(all, func(h state.Header) bool {
+		_, isDeclared := config.FindEnvironment(declared, h.Qualifier)
+		isLocal := slices.ContainsFunc(local, func(own state.Header) bool { return own.Qualifier == h.Qualifier })
+		return h.Manifest == q.Manifest && isDeclared && !isLocal && !h.IsInstallation && !k.IsOfOtherProject(h)
+	}), err
+}
+
+// listDeclaredHomes looks in the namespaces that the file names. If the user may not read the recordNamespace
+// of an environment, that environment counts as recorded.
+func (k *Lookup) listDeclaredHomes(ctx context.Context, manifest string) ([]state.Header, error) {
+	environments, err := k.listNonPreviews()
+	if err != nil {
+		return nil, err
+	}
+	var all []state.Header
+	for _, e := range environments {
+		home := state.NewHome(cmp.Or(e.RecordNamespace, e.Namespace))
+		if home == k.Store.Home {
+			continue
+		}
+		found, err := k.ListOtherHomes(ctx, home.String())
+		switch {
+		case err == nil:
+			all = append(all, found...)
+		case !apierrors.IsForbidden(err):
+			return nil, err
+		case e.RecordNamespace != "":
+			all = append(all, state.Header{Address: state.Address{Manifest: manifest, Qualifier: e.Name, Home: home}})
+		}
+	}
+	return all, nil
+}
+
+// ListOtherHomes is Store.ListOtherHomes, with one request for each namespace.
+func (k *Lookup) ListOtherHomes(ctx context.Context, namespace string) ([]state.Header, error) {
+	found, isListed := k.elsewhere[namespace]
+	if !isListed {
+		found.headers, found.err = k.Store.ListOtherHomes(ctx, namespace)
+		k.elsewhere[namespace] = found
+	}
+	return found.headers, found.err
+}
+
+// IsOfOtherProject reports whether a record names another project than the tazuna.yaml.
+func (k *Lookup) IsOfOtherProject(h state.Header) bool {
+	return k.Loaded.File.DescribesProject && h.Project != "" && h.Project != k.Loaded.Project()
+}
+
+// ReaderAt returns the reader of the records in a namespace.
+func (k *Lookup) ReaderAt(home state.Home) *state.Reader {
+	if home == k.Store.Home {
+		return k.Reader
+	}
+	if k.others[home] == nil {
+		k.others[home] = k.Store.At(home).NewReader()
+	}
+	return k.others[home]
+}

@@ -1,0 +1,125 @@
+package run
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Adopt is a Run that records the objects of another tool and takes over their fields. It changes no values.
+type Adopt struct {
+	proposal
+	loader  *input.Loader
+	options Options
+	from    Adoption
+	// takeovers has the release, if the other tool is Helm.
+	takeovers []releases.Takeover
+}
+
+// PlanAdoption plans an Adopt. It writes nothing.
+func PlanAdoption(ctx context.Context, loader *input.Loader, o Options, from Adoption) (*Adopt, error) {
+	a := &Adopt{loader: loader, options: o, from: from}
+	if err := a.plan(ctx); err != nil {
+		return nil, err
+	}
+	return a, a.review(ctx)
+}
+
+// Without implements Run.
+func (a *Adopt) Without(ctx context.Context, except map[object.Ref]bool) (Run, error) {
+	o := a.options
+	o.Plan.Except = except
+	return PlanAdoption(ctx, a.loader, o, a.from)
+}
+
+// plan proposes a run in which the desired objects equal the live ones.
+func (a *Adopt) plan(ctx context.Context) error {
+	source := a.options.Source
+	source.Manifests = []string{a.from.Manifest}
+	loaded, err := a.loader.LoadForState(source)
+	if err != nil {
+		return err
+	}
+	ws, err := openWorkspace(ctx, a.loader, loaded, a.options)
+	if err != nil {
+		return err
+	}
+	ws.conn.loaded = loaded.Source.WithoutFiles() // the file only selects and guards the cluster
+	from := a.from
+	from.Manifest = loaded.Source.Manifests[0]
+	takeovers, err := addAdopted(ctx, ws, from)
+	if err != nil {
+		return err
+	}
+	policy := a.options.Plan
+	policy.Refresh = true
+	policy.OnlyAdopts = true
+	c, err := ws.compare(ctx, ws.preparePlanner(policy), ws.inputs)
+	if err != nil {
+		return err
+	}
+	if c.Plan.Partial(from.Manifest) {
+		takeovers = nil
+	}
+	releases.AnnounceTakeovers(c.Plan, takeovers, false)
+	ws.newReleases(nil).CheckFlux(ctx, c.Plan, takeovers, true)
+	c.completePlan()
+	a.takeovers = takeovers
+	a.proposal = newProposal(c, a.options, "Apply these changes")
+	return nil
+}
+
+// planAgain implements replanner.
+func (a *Adopt) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+	shown, err := replaceProposal(ctx, &a.proposal, a.plan, changed)
+	if err != nil {
+		return nil, err
+	}
+	return &a.proposal, w.acceptSecondPlan(ctx, &a.proposal, changed, hasShownChanges(shown, a.Plan(), changed))
+}
+
+// Execute implements Run.
+func (a *Adopt) Execute(ctx context.Context, observer Observer) (*Result, error) {
+	w := newWriter(a.options, observer)
+	var outcome apply.Result
+	err := a.Obstacle()
+	if a.mayWrite() {
+		outcome, err = a.write(ctx, w)
+	}
+	if a.conn.needsAdvice(ctx, err) {
+		w.result.Next = a.planned.suggestNext(outcome)
+	}
+	return w.completeResult(ctx, a.planned, err), err
+}
+
+// write has all steps of an adoption after its confirmation.
+func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
+	defer w.unlock(ctx)
+	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
+		return apply.Result{}, err
+	}
+	c := a.planned
+	if !a.hasWork {
+		return apply.Result{}, w.judgeUnchanged(c.Plan)
+	}
+	if err := c.ensureHashKey(ctx); err != nil {
+		return apply.Result{}, err
+	}
+	tx := w.begin(ctx, c, c.newIntent)
+	err := w.writeObjects(ctx, tx, schedule{})
+	if err == nil {
+		err = judgeOutcome(tx.outcome)
+	}
+	if err == nil {
+		w.result.TakenReleases, err = c.ws.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
+	}
+	tx.journal.Finish(ctx)
+	if w.hasRunToEnd(ctx) {
+		w.warnAboutUnready(ctx, c, tx.outcome)
+	}
+	return tx.outcome, err
+}

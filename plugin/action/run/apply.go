@@ -1,0 +1,276 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// ApplyOptions are the options that only an Apply has.
+type ApplyOptions struct {
+	// Atomic refuses a plan that can't be applied completely, and rolls back a failed run.
+	Atomic bool
+	// Saved is the only plan that the run may apply; nil allows any plan.
+	Saved *SavedPlan
+}
+
+// Apply is a Run that writes the objects of files.
+type Apply struct {
+	proposal
+	loader  *input.Loader
+	options Options
+	own     ApplyOptions
+	// started is the time of the first plan, so that a second plan renews the same objects.
+	started time.Time
+	// current is the plan of the proposal, with its files.
+	current *Planned
+}
+
+// PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
+func PlanApply(ctx context.Context, loader *input.Loader, o Options, own ApplyOptions) (*Apply, error) {
+	return Apply{loader: loader, options: o, own: own, started: loader.Clock.Now()}.start(ctx)
+}
+
+// Without implements Run.
+func (a *Apply) Without(ctx context.Context, except map[object.Ref]bool) (Run, error) {
+	next := *a
+	next.options.Plan.Except = except
+	return next.start(ctx)
+}
+
+// start returns a copy of the run with a new plan.
+func (a Apply) start(ctx context.Context) (*Apply, error) {
+	planned, err := a.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a.propose(planned)
+	if err := a.review(ctx); err != nil {
+		return nil, err
+	}
+	if a.own.Saved == nil || a.IsForbidden() {
+		return &a, nil
+	}
+	if err := a.own.Saved.check(ctx, planned.files, planned.Plan); err != nil {
+		a.refusalErr = err
+		a.obstacleErr = err
+	}
+	return &a, nil
+}
+
+// plan builds the files and plans them.
+func (a *Apply) plan(ctx context.Context) (*Planned, error) {
+	o := a.options
+	saved := a.own.Saved
+	o.Source.FindGenerated = saved != nil && saved.File.AllowsGenerated()
+	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
+		return nil, err
+	}
+	b := buildOptions{started: a.started, saved: saved, willPlan: true}
+	return buildAndPlan(ctx, a.loader, o, b, func(f *builtFiles) (*Planned, error) { return planWrites(ctx, f, o) })
+}
+
+// planWrites checks that the run may write the records of the files, and plans like diff.
+func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error) {
+	if err := f.conn.loaded.NeedRecord(); err != nil && !o.DryRun {
+		return nil, err
+	}
+	if err := f.conn.loaded.CheckMayPrune(f.ws.records); err != nil && o.Plan.Prune {
+		return nil, err
+	}
+	if err := f.ws.checkFrozen(ctx); err != nil && !o.DryRun {
+		return nil, err
+	}
+	if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
+		return nil, err
+	}
+	if err := f.ws.placeRecords(ctx); err != nil {
+		return nil, err
+	}
+	p, err := f.plan(ctx, o.Plan)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.conn.refuseFrozen(ctx, p.compared.formerOwners); err != nil && !o.DryRun {
+		return nil, fmt.Errorf("%s: %w", takesFrozenObject, err)
+	}
+	return p, nil
+}
+
+// propose makes a plan the current one.
+func (a *Apply) propose(p *Planned) {
+	a.current = p
+	a.proposal = a.findWork()
+	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
+	if p.moveErr != nil {
+		a.refusalErr = host.Refuse("%w\nnothing was written", p.moveErr)
+	}
+	switch {
+	case a.own.Atomic:
+		a.incompleteErr = checkAtomic(p.Plan)
+	case !a.isDryRun && p.areAllWritesHeld():
+		a.incompleteErr = fmt.Errorf("%w\nnothing was written", checkComplete(p.Plan))
+	}
+}
+
+func (a *Apply) findWork() proposal {
+	p := newProposal(a.current.compared, a.options, "Apply these changes")
+	for _, m := range a.current.Plan.Manifests {
+		if a.own.Atomic && followsInterruptedApply(m) { // the run may have to undo the writes of that apply
+			p.addWork(m.Name)
+		}
+	}
+	return p
+}
+
+// holdBack refuses the writes that depend on a known failure. The plan has shown them as changes.
+func (a *Apply) holdBack() {
+	a.current.files.releases().ApplyHolds(a.current.Plan)
+	rest := a.findWork()
+	a.toLock = rest.toLock
+	a.hasWork = rest.hasWork
+}
+
+// planAgain implements replanner.
+func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+	next, err := a.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &a.proposal, a.replacePlan(ctx, w, next, changed)
+}
+
+// replacePlan returns nil if the run may continue with a second plan.
+func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, changed *records.ChangedError) error {
+	first := a.planned
+	since := preflight.ListDeployedSince(first.ws.records, next.Plan)
+	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
+		return err
+	}
+	a.propose(next)
+	if err := a.findEffects(ctx); err != nil {
+		return err
+	}
+	a.holdBack()
+	wasShown := hasShownChanges(first.Plan, next.Plan, changed)
+	if !wasShown && a.own.Saved != nil && a.refusalErr == nil {
+		a.refusalErr = a.own.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
+	}
+	return w.acceptSecondPlan(ctx, &a.proposal, changed, wasShown)
+}
+
+// Execute implements Run.
+func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	w := newWriter(a.options, observer)
+	isConfirmed := a.options.Agreed || a.Question() != ""
+	tx := &transaction{}
+	err := a.Obstacle()
+	if a.mayWrite() {
+		tx, err = a.write(ctx, w, stop)
+		err = explainStop(ctx, tx.outcome, err)
+	}
+	_, isLockedOut := errors.AsType[*state.LockedError](err)
+	if a.mayWrite() && !isLockedOut {
+		w.storeJobEnds(ctx, a.planned, tx)
+	}
+	if err != nil && isConfirmed && !isLockedOut {
+		a.storeRejection(ctx, w, tx.held)
+	}
+	if a.conn.needsAdvice(ctx, err) {
+		w.result.Next = a.advise(ctx, tx, err)
+	}
+	return w.completeResult(ctx, a.planned, err), err
+}
+
+// write has all steps of an apply after its confirmation. Another run may call stop.
+func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFunc) (*transaction, error) {
+	// Lock the records. If another run has changed one, lock plans again.
+	a.holdBack()
+	defer w.unlock(ctx)
+	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
+		return &transaction{}, err
+	}
+	p := a.current
+	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Findings)
+	if !a.hasWork {
+		w.unlock(ctx)
+		return &transaction{}, finishUnchangedApply(ctx, w, p, describe)
+	}
+
+	// Store the intent, and keep what a rollback needs.
+	if err := p.files.ensureHashKeyForFiles(ctx, p.compared, &w.result.Findings); err != nil {
+		return &transaction{}, err
+	}
+	tx := w.begin(ctx, p.compared, describe)
+	var back *undo
+	if a.own.Atomic {
+		back = prepareUndo(ctx, w, tx, p, describe)
+	}
+
+	// Write the objects, run hooks and tests, wait, delete, and judge the outcome.
+	err := writeFiles(ctx, w, tx, p, acceptInterrupts(tx.held, a.loader.Clock, stop))
+	runErr := judgeOutcome(tx.outcome)
+	switch {
+	case err != nil:
+	case runErr == nil:
+		err = finishApply(ctx, w, p)
+	case a.own.Atomic:
+		err = back.rollBack(ctx, runErr)
+	default:
+		err = runErr
+	}
+	tx.journal.Finish(ctx)
+	w.unlock(ctx)
+	if !w.hasRunToEnd(ctx) {
+		return tx, err
+	}
+
+	// The remaining steps take locks of their own.
+	w.dropUnchangedSecrets(ctx, p.compared, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.compared, tx.outcome)
+	if runErr == nil || !a.own.Atomic {
+		w.updateFormerOwners(ctx, p.compared, tx.outcome)
+	}
+	if err == nil {
+		w.confirmUnchanged(ctx, p.compared, tx, describe)
+		w.storeDroppedOverrides(ctx, p, tx, describe)
+		err = p.compared.renameMovedInstallations(ctx)
+	}
+	return tx, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
+}
+
+// finishApply ends the takeovers from Helm, and collects the texts of charts and manifests.
+func finishApply(ctx context.Context, w *writer, p *Planned) error {
+	charts := p.files.releases()
+	taken, err := charts.FinishTakeovers(ctx, p.takeovers)
+	w.result.TakenReleases = taken
+	w.result.ChartNotes = charts.ListNotes(p.Plan, p.compared.ws.masker(w.options.ShowSecrets))
+	w.result.Texts = p.files.listTexts()
+	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
+}
+
+// finishUnchangedApply ends an apply that has no object to write. It still runs the tests of the tazuna.yaml.
+func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe describer) error {
+	w.dropUnchangedSecrets(ctx, p.compared, nil)
+	if err := w.judgeUnchanged(p.Plan); err != nil {
+		return err
+	}
+	w.result.Texts = p.files.listTexts()
+	if err := newTester(w, p.compared).runAll(ctx); err != nil {
+		return err
+	}
+	w.confirmUnchanged(ctx, p.compared, &transaction{}, describe)
+	w.storeDroppedOverrides(ctx, p, &transaction{}, describe)
+	return nil
+}

@@ -1,0 +1,106 @@
+package run
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/images"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
+)
+
+// This file collects the values that the checks of package preflight take.
+
+// warnAboutMistakes warns about files and flags that the user probably doesn't mean.
+func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) {
+	f.releases().WarnAboutOthers(p)
+	p.Findings.Add(input.ListUnusedValues(f.results)...)
+	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
+	p.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p)...)
+	replaced := preflight.ListReplaced(p)
+	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
+	for _, m := range p.Manifests {
+		if m.Record != nil && (m.Repair.IsNeeded() || p.HasChanges(m.Name)) { // otherwise the files now have the same values
+			p.Findings.Add(f.compareOverrides(m).WarnAboutDropped()...)
+		}
+	}
+	p.Findings.Add(namespaces.Warn()...)
+
+	hasConflict := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
+	if hasConflict && len(f.ws.records) == 0 {
+		f.ws.remarks.Add(plan.Note(plan.TypeComparison,
+			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
+	}
+}
+
+// findOlderHeads asks git once about each deployed commit.
+func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.Deployed) preflight.OlderHeads {
+	commits := sets.New[git.Commit]()
+	for _, d := range deployed {
+		if d.Commit.Hash != "" {
+			commits.Insert(d.Commit)
+		}
+	}
+	heads := preflight.OlderHeads{}
+	for commit := range commits {
+		head, isOlder, err := git.FindOlderHead(ctx, listInputs(f.conn.loaded.File, f.results), commit)
+		if err != nil {
+			klog.V(2).InfoS("the order of the commits is unknown", "error", err)
+		}
+		if isOlder {
+			heads[commit] = head
+		}
+	}
+	return heads
+}
+
+func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
+	o := preflight.Overrides{Manifest: m.Name, LastRun: m.Record.LastRun, KnownImages: sets.New[string]()}
+	for _, item := range f.listOverrides(m.Name) {
+		o.Given = append(o.Given, item.String())
+	}
+	o.ChangedKeys, o.RevertedKeys = f.releases().FindDroppedValues(m.Name, o.Given)
+	for _, name := range override.FindMissing(o.LastRun.Overrides, o.Given) {
+		item := override.ParseName(name)
+		if item.Flag == override.FlagImage && f.explainsImage(m.Name, item.Key) {
+			o.KnownImages.Insert(item.Key)
+		}
+	}
+	return o
+}
+
+// explainsImage reports whether a run needs no --image for a name. Either it has looked up the deployed image, or the
+// files now have that image.
+func (f *builtFiles) explainsImage(manifest, name string) bool {
+	if f.conn.loaded.UsesDeployedImages() {
+		return true
+	}
+	project := images.NewProject(f.ws.records, nil)
+	return slices.ContainsFunc(f.results, func(r builder.Result) bool {
+		return r.Manifest == manifest && project.HasRecordedVersions(r, name)
+	})
+}
+
+func (f *builtFiles) describeNamespaces(p *plan.Plan, allowsMove bool) preflight.Namespaces {
+	n := preflight.Namespaces{
+		Plan:          p,
+		Inputs:        f.ws.inputs,
+		Targets:       f.conn.targets,
+		Sources:       map[string]string{},
+		HasPlainFiles: map[string]bool{},
+		AllowsMove:    allowsMove,
+	}
+	for _, in := range n.Inputs {
+		declared, _ := f.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type
+		n.HasPlainFiles[in.Manifest] = declared.Type == "yaml" || declared.Type == "kustomize"
+		n.Sources[in.Manifest] = f.conn.loaded.IdentifySource(in.Manifest)
+	}
+	return n
+}

@@ -1,0 +1,28 @@
+package run
+
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+
+// newRestoringPolicy returns the policy for comparing earlier objects with the cluster.
+func (c *comparison) newRestoringPolicy() planner.Policy {
+	policy := c.conn.undo.Plan
+	policy.Refresh = true
+	policy.Restores = true
+	policy.RecreateRuns = c.result.Planner.RecreateRuns
+	return policy
+}
+
+// newComparer returns a planner that only tells which objects differ from the cluster.
+func (c *comparison) newComparer() planner.Planner {
+	used := c.result.Planner
+	policy := c.newRestoringPolicy()
+	policy.Rules = used.Rules
+	policy.RemoveAdded = used.RemoveAdded
+	policy.IsPreview = used.IsPreview
+	return planner.Planner{
+		Cluster:     used.Cluster,
+		Policy:      policy,
+		Hasher:      used.Hasher,
+		ToolVersion: used.ToolVersion,
+		Settings:    used.Settings,
+	}
+}

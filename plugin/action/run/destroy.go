@@ -1,0 +1,212 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// DestroyVariable is an environment variable. It must be true to destroy the manifests of a
+// tazuna.yaml, as in the original tool.
+const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
+
+// Destroy is a Run that deletes the objects in the records of a source, and then the records.
+type Destroy struct {
+	proposal
+	loader  *input.Loader
+	options Options
+	noHooks bool
+	// charts has the rendered releases of the manifests, without their objects.
+	charts     []builder.Result
+	unrecorded []*state.Record
+}
+
+// PlanDestroy plans a Destroy. With noHooks it renders no charts and skips their deletion hooks. It writes nothing.
+func PlanDestroy(ctx context.Context, loader *input.Loader, o Options, noHooks bool) (*Destroy, error) {
+	d := &Destroy{loader: loader, options: o, noHooks: noHooks}
+	if err := d.plan(ctx); err != nil {
+		return nil, err
+	}
+	return d, d.review(ctx)
+}
+
+// Without implements Run.
+func (d *Destroy) Without(ctx context.Context, except map[object.Ref]bool) (Run, error) {
+	o := d.options
+	o.Plan.Except = except
+	return PlanDestroy(ctx, d.loader, o, d.noHooks)
+}
+
+// Unrecorded returns the records that the run has found missing.
+func (d *Destroy) Unrecorded() []*state.Record { return d.unrecorded }
+
+// plan proposes the deletion of all recorded objects.
+func (d *Destroy) plan(ctx context.Context) error {
+	// Read the records, and check that the user may destroy them.
+	names, loaded, err := recordsToDestroy(d.loader, d.options.Source)
+	if err != nil {
+		return err
+	}
+	ws, err := openWorkspace(ctx, d.loader, loaded, d.options)
+	if err != nil {
+		return err
+	}
+	unrecorded, err := addRecordsToDestroy(ctx, ws, names, d.options.Plan.ChangeNamespace)
+	if err != nil {
+		return err
+	}
+	if err := ws.checkFrozen(ctx); err != nil && !d.options.DryRun {
+		return err
+	}
+	if err := checkMayDestroy(d.loader, loaded); err != nil && !d.options.DryRun {
+		return err
+	}
+
+	// Render the hooks, and plan the deletions.
+	hooks, err := findDeletionHooks(ctx, ws, d.noHooks)
+	if err != nil {
+		return err
+	}
+	c, err := planDeletions(ctx, ws, d.options.Plan)
+	if err != nil {
+		return err
+	}
+	if err := hooks.addToPlan(ctx, c); err != nil {
+		return err
+	}
+	order.CheckStages(c.Plan, orderStages(loaded, nil))
+	c.completePlan()
+	d.charts = hooks.charts
+	d.unrecorded = unrecorded
+	d.propose(c)
+	return nil
+}
+
+// planDeletions plans to delete the recorded objects, and the claims that belong to deleted StatefulSets.
+func planDeletions(ctx context.Context, ws *workspace, policy planner.Policy) (*comparison, error) {
+	policy.Prune = true
+	policy.Destroys = true
+	policy.Refresh = true
+	owners, err := addOwnedClaims(ctx, ws)
+	if err != nil {
+		return nil, err
+	}
+	settings := ws.preparePlanner(policy)
+	c, err := ws.compare(ctx, settings, ws.inputs)
+	if err != nil {
+		return nil, err
+	}
+	hasDropped := owners.dropKeptClaims(ws.inputs, c.Plan)
+	if !hasDropped {
+		return c, nil
+	}
+	return ws.compare(ctx, settings, ws.inputs)
+}
+
+// propose makes a plan the current one. The run also deletes a record whose objects are all missing.
+func (d *Destroy) propose(c *comparison) {
+	const question = "Destroy these objects"
+	d.proposal = newProposal(c, d.options, question)
+	d.endErr = checkRemaining(c.Plan)
+	for _, m := range c.Plan.Manifests {
+		if removesRecord(c, m) {
+			d.addWork(m.Name)
+			d.question = question
+		}
+	}
+}
+
+// planAgain implements replanner.
+func (d *Destroy) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+	shown, err := replaceProposal(ctx, &d.proposal, d.plan, changed)
+	if err != nil {
+		return nil, err
+	}
+	return &d.proposal, w.acceptSecondPlan(ctx, &d.proposal, changed, hasShownChanges(shown, d.Plan(), changed))
+}
+
+// Execute implements Run.
+func (d *Destroy) Execute(ctx context.Context, observer Observer) (*Result, error) {
+	w := newWriter(d.options, observer)
+	var outcome apply.Result
+	err := d.Obstacle()
+	if d.mayWrite() {
+		outcome, err = d.write(ctx, w)
+	}
+	if d.conn.needsAdvice(ctx, err) {
+		w.result.Next = d.planned.suggestNext(outcome)
+	}
+	return w.completeResult(ctx, d.planned, err), err
+}
+
+// write has all steps of a destroy after its confirmation.
+func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
+	// Lock the records. If another run has changed one, lock plans again.
+	defer w.unlock(ctx)
+	if err := w.lock(ctx, &d.proposal, d.planAgain); err != nil {
+		return apply.Result{}, err
+	}
+	c := d.planned
+	if !d.hasWork {
+		return apply.Result{}, w.judgeUnchanged(c.Plan)
+	}
+
+	// Store the intent, and delete the objects between their hooks.
+	tx := w.begin(ctx, c, describeDestroy(c, d.charts, c.conn.findCommit(ctx, d.charts, &w.result.Findings)))
+	defer tx.journal.Finish(ctx)
+	hooks := chartHooks{writer: w, tx: tx, results: d.charts}
+	if err := w.writeObjects(ctx, tx, scheduleDeletions(c, hooks)); err != nil {
+		return tx.outcome, err
+	}
+
+	// Delete the records, and end the releases of those that stay.
+	whole := slice.Filter(d.listToLock(), func(m plan.Manifest) bool { return isWhole(c.Plan, m) })
+	err := judgeOutcome(tx.outcome)
+	if err == nil {
+		w.result.RemovedRecords, err = deleteRecords(ctx, tx, whole)
+	}
+	return tx.outcome, errors.Join(err, endReleases(ctx, tx, whole, w.result.RemovedRecords))
+}
+
+// describeDestroy describes a destroy for the records that outlast it.
+func describeDestroy(c *comparison, results []builder.Result, head journal.Commit) describer {
+	charts := c.ws.newReleases(results)
+	return func(m plan.Manifest) journal.Intent {
+		it := c.newIntent(m)
+		it.SetCommit(head)
+		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.EarlierOverrides = m.Record.LastRun.Overrides
+		if m.OnlyNamespace != "" { // the record stays for the other installation
+			it.Record.DefaultNamespace = chooseRemainingNamespace(m)
+			it.Revision.Settings.DefaultNamespace = it.Record.DefaultNamespace
+		}
+		return it
+	}
+}
+
+func chooseRemainingNamespace(m plan.Manifest) string {
+	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool {
+		return namespace == m.OnlyNamespace
+	})
+	if len(rest) == 1 {
+		return rest[0]
+	}
+	return ""
+}
+
+// SuggestHelm is records.Lookup.SuggestHelm for a result of Unrecorded.
+func (d *Destroy) SuggestHelm(ctx context.Context, rec *state.Record) string {
+	return d.conn.lookup.SuggestHelm(ctx, rec.Manifest)
+}

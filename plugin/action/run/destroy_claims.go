@@ -1,0 +1,134 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// claimOwners maps the claims that a destroy deletes to their StatefulSets.
+type claimOwners map[object.Ref]object.Ref
+
+// addOwnedClaims adds the claims of recorded StatefulSets that have kapp's annotation owned-for-deletion to the inputs.
+// Destroy plans them like recorded objects, so all guards apply.
+func addOwnedClaims(ctx context.Context, ws *workspace) (claimOwners, error) {
+	owners := claimOwners{}
+	for i, in := range ws.inputs {
+		claims, err := owners.findOwnedClaims(ctx, ws.conn.client, in.Record)
+		if err != nil {
+			return nil, err
+		}
+		ws.inputs[i].Former = claims
+	}
+	return owners, nil
+}
+
+// findOwnedClaims finds these claims for one record, and notes their owners.
+func (owners claimOwners) findOwnedClaims(
+	ctx context.Context, client *cluster.Client, rec *state.Record,
+) ([]planner.Former, error) {
+	var sets []state.Entry
+	for _, e := range rec.Entries {
+		if e.Key.Ref().GroupKind() == kinds.StatefulSet {
+			sets = append(sets, e)
+		}
+	}
+	live, err := inventory.Live(ctx, client, sets)
+	if err != nil {
+		return nil, err
+	}
+	var all []planner.Former
+	for _, e := range sets {
+		set := live[e.Key].Object
+		if set == nil || string(set.GetUID()) != e.UID {
+			continue
+		}
+		claims, err := listClaims(ctx, client, set)
+		if err != nil {
+			return nil, fmt.Errorf("find the PVCs of %s: %w", e.Key.Ref(), err)
+		}
+		for _, claim := range claims {
+			key := state.Key{
+				Manifest:  rec.Manifest,
+				Version:   "v1",
+				Kind:      "PersistentVolumeClaim",
+				Namespace: claim.GetNamespace(),
+				Name:      claim.GetName(),
+			}
+			mark, owned := claim.GetAnnotations()[rules.KappOwnedForDeletion]
+			_, recorded := rec.Find(key.Ref())
+			if owned && !recorded {
+				all = append(all, planner.Former{
+					Entry: state.Entry{Key: key, UID: string(claim.GetUID())},
+					Marks: map[string]string{rules.KappOwnedForDeletion: mark},
+				})
+				owners[key.Ref()] = e.Key.Ref()
+			}
+		}
+	}
+	return all, nil
+}
+
+// listClaims lists the claims that a StatefulSet has created from templates with the annotation.
+func listClaims(
+	ctx context.Context,
+	client *cluster.Client, set *unstructured.Unstructured,
+) ([]*unstructured.Unstructured, error) {
+	var names []string
+	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
+	for _, item := range templates {
+		template, _ := item.(map[string]any)
+		if fields.MapAt(template, "metadata", "annotations")[rules.KappOwnedForDeletion] != nil {
+			names = append(names, regexp.QuoteMeta(fields.TextAt(template, "metadata", "name")+"-"+set.GetName()))
+		}
+	}
+	selector := kinds.PodSelector(set.Object)
+	if len(names) == 0 || selector == nil {
+		return nil, nil
+	}
+	m, err := client.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
+	if err != nil {
+		return nil, err
+	}
+	all, err := client.List(ctx, m, cluster.ListOptions{
+		Namespace:     set.GetNamespace(),
+		LabelSelector: selector.String(),
+		MetadataOnly:  true,
+	})
+	made := regexp.MustCompile(`^(` + strings.Join(names, "|") + `)-\d+$`)
+	return slices.DeleteFunc(all, func(u *unstructured.Unstructured) bool {
+		return !made.MatchString(u.GetName())
+	}), err
+}
+
+// dropKeptClaims removes the claims whose StatefulSet the plan doesn't delete from the inputs. It
+// reports whether there were any.
+func (owners claimOwners) dropKeptClaims(inputs []planner.Input, p *plan.Plan) (hasDropped bool) {
+	isKept := func(claim planner.Former) bool {
+		owner := owners[claim.Entry.Key.Ref()]
+		return !slices.ContainsFunc(p.Objects, func(o *plan.Object) bool {
+			return o.Ref == owner && o.Op == plan.OpDelete
+		})
+	}
+	for i, in := range inputs {
+		if slices.ContainsFunc(in.Former, isKept) {
+			inputs[i].Former = slices.DeleteFunc(in.Former, isKept)
+			hasDropped = true
+		}
+	}
+	return hasDropped
+}

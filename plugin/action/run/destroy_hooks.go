@@ -1,0 +1,271 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// Records don't store deletion hooks, so destroy renders them again. They must get the values that were installed.
+
+// deletionHooks are the hooks of a destroy.
+type deletionHooks struct {
+	// charts has the rendered releases of the manifests. The objects to delete come from the records.
+	charts []builder.Result
+	// installed has the revisions of each manifest whose overrides a destroy may repeat: the last good
+	// one, and then the later ones that have failed.
+	installed map[string][]history.Revision
+}
+
+// findDeletionHooks refuses a destroy that lacks the chart of a recorded hook, unless the user skips the hooks.
+func findDeletionHooks(ctx context.Context, ws *workspace, skips bool) (hooks deletionHooks, err error) {
+	if !skips {
+		hooks, err = renderDeletionHooks(ctx, ws)
+		if err != nil {
+			return hooks, err
+		}
+	}
+	for _, in := range ws.inputs {
+		if err := ws.newReleases(hooks.charts).CheckLostHooks(in.Manifest, skips); err != nil {
+			return hooks, &host.Error{Ending: host.Refused, Err: err}
+		}
+	}
+	return hooks, nil
+}
+
+// renderDeletionHooks renders the charts of the destroyed manifests with their recorded images.
+func renderDeletionHooks(ctx context.Context, ws *workspace) (deletionHooks, error) {
+	hooks := deletionHooks{installed: map[string][]history.Revision{}}
+	files := *ws.conn.loaded
+	files.Manifests = nil
+	for _, m := range ws.conn.loaded.Manifests {
+		if ws.findInput(m.Name).Record != nil && builder.HasReleases(m.Type) {
+			files.Manifests = append(files.Manifests, m)
+		}
+	}
+	if len(files.Manifests) == 0 {
+		return hooks, nil
+	}
+	deployed, err := readDeployedImages(ctx, ws)
+	if err != nil {
+		return hooks, explainUnknownHooks(err)
+	}
+	results, err := hooks.build(ctx, ws, &files, deployed)
+	if err != nil {
+		return hooks, explainUnknownHooks(err)
+	}
+	if slices.ContainsFunc(results, releases.HasDeletionHooks) { // only hooks run an image
+		if err := deployed.check(ws.conn.loaded, results, &ws.remarks); err != nil {
+			return hooks, err
+		}
+	}
+	for _, r := range results {
+		hooks.charts = append(hooks.charts, builder.Result{Manifest: r.Manifest, Releases: r.Releases})
+		in := ws.findInput(r.Manifest)
+		in.ChartDefinitions = releases.ListChartDefinitions(*in, r.Releases)
+		for _, o := range r.Objects {
+			if o.IfMissing {
+				in.Implicit = append(in.Implicit, o.Ref())
+			}
+		}
+	}
+	if err := ws.newReleases(hooks.charts).AddHookSamples(ctx); err != nil {
+		return hooks, explainUnknownHooks(err)
+	}
+	return hooks, nil
+}
+
+// build reads the installed revisions, and builds the manifests with their images.
+func (h deletionHooks) build(
+	ctx context.Context, ws *workspace, files *input.Loaded, deployed deployedImages,
+) ([]builder.Result, error) {
+	byManifest, err := deployed.parse()
+	if err != nil {
+		return nil, err
+	}
+	options := input.BuildOptions{
+		Client:     ws.conn.client,
+		Namespaces: map[string]string{},
+		Images:     map[string]override.Images{},
+		History:    ws.newReleases(nil).History,
+	}
+	for _, m := range files.Manifests {
+		installed, err := readInstalledRevisions(ctx, ws, ws.records[m.Name])
+		if err != nil {
+			return nil, err
+		}
+		recorded, err := parseRecordedImages(installed[0])
+		if err != nil {
+			return nil, err
+		}
+		h.installed[m.Name] = installed
+		options.Images[m.Name] = slices.Concat(byManifest[m.Name], recorded)
+		options.Namespaces[m.Name] = ws.findInput(m.Name).DefaultNamespace
+	}
+	built, err := ws.conn.loader.BuildEach(ctx, files, options)
+	if err != nil {
+		return nil, err
+	}
+	return built.Results, nil
+}
+
+func explainUnknownHooks(err error) error {
+	if isFailedRequest(err) {
+		return fmt.Errorf("%w\nnothing was deleted: run the command again", err)
+	}
+	return fmt.Errorf("%w\nthe deletion hooks are unknown: fix that and run the command again, or use --no-hooks to delete without them", err)
+}
+
+// readInstalledRevisions returns at least one revision. Without a history, it only has the names of the overrides.
+func readInstalledRevisions(ctx context.Context, ws *workspace, rec *state.Record) ([]history.Revision, error) {
+	var fromRecord history.Revision
+	for _, name := range rec.LastRun.Overrides {
+		item := override.ParseName(name)
+		fromRecord.Overrides = append(fromRecord.Overrides, history.Override{Flag: item.Flag, Key: item.Key})
+	}
+	past, err := history.Read(ctx, ws.conn.store, rec, ws.hasher)
+	if cluster.JudgeRead(err) == cluster.ReadDenied || errors.Is(err, history.ErrDamaged) {
+		return []history.Revision{fromRecord}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := slice.Filter(past.ListStarted(), func(r history.Revision) bool {
+		return r.Operation != releases.OperationDestroy && r.Result != history.RolledBack
+	})
+	if len(all) == 0 || all[len(all)-1].Imported == history.FromRecord {
+		return []history.Revision{fromRecord}, nil
+	}
+	for i, r := range slices.Backward(all) {
+		if r.Result == history.Done {
+			return all[i:], nil
+		}
+	}
+	return all[len(all)-1:], nil
+}
+
+func parseRecordedImages(r history.Revision) (override.Images, error) {
+	var arguments []string
+	for _, o := range r.Overrides {
+		if o.Image != "" {
+			arguments = append(arguments, o.Key+"="+o.Image)
+		}
+	}
+	return override.ParseImages(arguments)
+}
+
+// addToPlan announces the hooks that run, or refuses them.
+func (h deletionHooks) addToPlan(ctx context.Context, c *comparison) error {
+	charts := c.ws.newReleases(h.charts)
+	for _, r := range h.charts {
+		if err := c.planHookDeletions(ctx, charts.ToDestroy(c.Plan, r.Manifest)); err != nil {
+			return err
+		}
+		if err := h.checkUnchanged(c, r.Manifest); err != nil {
+			return err
+		}
+	}
+	charts.AnnounceDeletionHooks(c.Plan)
+	return nil
+}
+
+// checkUnchanged refuses hooks that differ from the installed ones, if the run lacks or changes a recorded value.
+// Other differences, such as a newer chart, give a warning.
+func (h deletionHooks) checkUnchanged(c *comparison, manifest string) error {
+	changed := c.ws.newReleases(h.charts).ListChangedDeletionHooks(c.Plan, manifest)
+	if len(changed) == 0 {
+		return nil
+	}
+	_, err := c.conn.hashKey()
+	if isFailedRequest(err) { // a changed value would pass by its name
+		return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
+			manifest, err)
+	}
+	text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
+		manifest, wording.List(changed, maxRefusals))
+	given := c.conn.loaded.Overrides.Items()
+	for _, revision := range h.installed[manifest] {
+		if len(listUnmatchedOverrides(revision.Overrides, given, c.ws.hasher.Key)) == 0 {
+			c.Plan.Findings.Add(plan.Caution(plan.TypeHook, "%s. They run as the chart renders them now", text))
+			return nil
+		}
+	}
+	unmatched := listUnmatchedOverrides(h.installed[manifest][0].Overrides, given, c.ws.hasher.Key)
+	return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
+		"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(unmatched, maxOverridesInText))
+}
+
+// listUnmatchedOverrides names the recorded values and files that given lacks, or has with other content. Without
+// a hash or its key, the name decides.
+func listUnmatchedOverrides(recorded []history.Override, given []override.Item, key []byte) (names []string) {
+	for _, o := range recorded {
+		wanted := override.Item{Flag: o.Flag, Key: o.Key}
+		matches := func(item override.Item) bool {
+			if o.Hash == "" || len(key) == 0 {
+				return override.NormalizeName(item.String()) == override.NormalizeName(wanted.String())
+			}
+			isFile := item.Flag == override.FlagValues && o.Flag == override.FlagValues // its path may change
+			wanted.Value = item.Value
+			return (isFile || override.NormalizeName(item.String()) == override.NormalizeName(wanted.String())) &&
+				wanted.Hash(key) == o.Hash
+		}
+		if o.Flag != override.FlagImage && !slices.ContainsFunc(given, matches) {
+			names = append(names, wanted.String())
+		}
+	}
+	return names
+}
+
+// scheduleDeletions puts the hooks around the deletion of each manifest's objects. Tests don't run.
+func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
+	gates := map[string]apply.Gate{}
+	namespaces := map[string][]string{}
+	for _, m := range c.conn.loaded.SelectedManifests() {
+		hooked := c.ws.newReleases(hooks.results).ToDestroy(c.Plan, m.Name)
+		before, after := releases.HooksAround(m.Name, hooked)
+		if len(before)+len(after) > 0 {
+			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before), preDeleteAdvice)
+			gates[order.GateDeleted(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, after), postDeleteAdvice)
+		}
+		for _, release := range hooked {
+			namespaces[m.Name] = append(namespaces[m.Name], release.Namespaces(release.RunNamespace)...)
+		}
+	}
+	s := newSchedule(c.conn.loaded, gates)
+	for i, stage := range s.stages {
+		s.stages[i].Namespaces = sets.List(sets.New(namespaces[stage.Manifest]...))
+	}
+	return s
+}
+
+// The hooks of a release only run while it has objects to delete, so a retry can't repeat a post-delete hook.
+const (
+	preDeleteAdvice  = "run the command again to repeat the hook"
+	postDeleteAdvice = "destroy doesn't repeat this hook once the release's objects are deleted, so finish the hook's work by hand"
+)
+
+func suggestNoHooks(gate apply.Gate, firstAdvice string) apply.Gate {
+	return func(ctx context.Context, report func(apply.Event)) error {
+		if err := gate(ctx, report); err != nil {
+			return fmt.Errorf("%w\n%s. destroy --no-hooks deletes the rest without hooks", err, firstAdvice)
+		}
+		return nil
+	}
+}

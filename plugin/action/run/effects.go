@@ -1,0 +1,36 @@
+package run
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+)
+
+func (c *comparison) newFinder() effects.Finder {
+	finder := effects.Finder{Cluster: c.conn.client, Pods: c.result.Pods}
+	finder.IsPreview = c.conn.loaded.File.IsPreview(c.conn.loaded.Source.Environment)
+	for _, in := range c.ws.inputs {
+		if in.Unselected {
+			finder.Unselected = append(finder.Unselected, in.Objects...)
+		}
+	}
+	return finder
+}
+
+// addEffects gives a plan the effects of its selected part.
+func addEffects(ctx context.Context, finder effects.Finder, whole, selected *plan.Plan) error {
+	whole.Findings = append(whole.Findings.Remarks(), finder.Find(ctx, selected)...)
+	whole.Findings.Add(effects.CheckAnnotations(selected)...)
+	return ctx.Err()
+}
+
+// FindEffects adds the effects to the plan. With a selection, they are those of a run that only
+// applies the selected objects.
+func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error {
+	selected := report.SelectObjects(p.Plan, only)
+	finder := p.compared.newFinder()
+	finder.Hooks = p.files.releases().ListHookRuns(selected)
+	return addEffects(ctx, finder, p.Plan, selected)
+}

@@ -1,0 +1,75 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// announceStrays adds the records that an environment continues to a plan. It warns about the others at
+// the first run of an environment, and if the run prunes.
+func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
+	for i, m := range current.Manifests {
+		rec := m.Record
+		if rec == nil || rec.Qualifier == "" || conn.targets[m.Name].IsInstallation {
+			continue
+		}
+		former, _, continues := rec.FormerEnvironment()
+		if continues {
+			reason := fmt.Sprintf("environment %s continues the record %s",
+				rec.Qualifier, records.DescribeStray(former))
+			current.Manifests[i].Repair = plan.Repair{Reason: reason}
+			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, reason).In(m.Name))
+		}
+		if continues || prunes || !rec.Exists {
+			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
+		}
+	}
+}
+
+// includeUnclearEntries implements --change-namespace for entries that may belong to another environment.
+func (ws *workspace) includeUnclearEntries() {
+	for i, in := range ws.inputs {
+		if in.Record != nil {
+			ws.inputs[i].Record = in.Record.WithUnclear()
+			ws.records[in.Manifest] = ws.inputs[i].Record
+		}
+	}
+}
+
+// confinePreviewHooks refuses a hook of a preview that would replace the hook of another environment. No record
+// lists hooks, so only a name that contains the preview's name shows that a live hook is its own.
+func confinePreviewHooks(ctx context.Context, c *comparison, charts releases.Set) error {
+	bounds := c.result.Planner.Preview
+	if len(bounds.Hosts) == 0 {
+		return nil
+	}
+	hooks := plan.IndexHooks(charts.ListHookRuns(c.Plan))
+	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
+		environment := bounds.Hosts[ref.Namespace]
+		if environment == "" || ref.Namespace == bounds.Own {
+			continue
+		}
+		live, err := c.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
+		if err != nil {
+			return err
+		}
+		if len(live) > 0 && !strings.Contains(ref.Name, c.conn.loaded.File.Environment.Name) {
+			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
+				ref, environment, planner.PreviewAdvice)
+		}
+		c.Plan.Findings.Add(plan.Caution(plan.TypeHook,
+			"%s: the preview runs this hook in the namespace of environment %s",
+			ref, environment).About(ref))
+	}
+	return nil
+}

@@ -1,0 +1,83 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+func (conn *connection) readHashKeyAhead(ctx context.Context) {
+	store := conn.store
+	conn.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
+}
+
+// awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
+// created it after the early request, and then written a record with it.
+func (ws *workspace) awaitHashKey(ctx context.Context) ([]byte, error) {
+	if ws.conn.hashKey == nil {
+		return ws.conn.store.HashKey(ctx, false)
+	}
+	key, err := ws.conn.hashKey()
+	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
+		slices.ContainsFunc(slices.Collect(maps.Values(ws.records)), hasKeyedHashes)
+	if lacksNeededKey {
+		return ws.conn.store.HashKey(ctx, false)
+	}
+	return key, err
+}
+
+func hasKeyedHashes(rec *state.Record) bool {
+	hasHashes := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
+		return r.Overrides != nil || (r.Hooks != nil && len(r.Hooks.Hashes) > 0)
+	})
+	return hasHashes || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
+}
+
+// ensureHashKey creates the cluster's key for hashes, if the plan has secret values.
+func (c *comparison) ensureHashKey(ctx context.Context) error {
+	if len(c.ws.hasher.Key) > 0 || !c.Plan.NeedsHashKey() {
+		return nil
+	}
+	return c.createHashKey(ctx)
+}
+
+func (c *comparison) createHashKey(ctx context.Context) error {
+	key, err := c.conn.store.WithLabels(c.ws.findSharedLabels()).HashKey(ctx, true)
+	if err != nil {
+		return err
+	}
+	c.ws.hasher.Key = key
+	c.ws.hasher.IsKeyLost = false
+	c.result.Planner.Hasher = c.ws.hasher
+	return c.Plan.Rehash(c.ws.hasher)
+}
+
+// ensureHashKeyForFiles also creates the key for the hashes of hooks, of overrides and of Helm's values. A run can
+// do without these.
+func (f *builtFiles) ensureHashKeyForFiles(ctx context.Context, c *comparison, remarks *plan.Findings) error {
+	if err := c.ensureHashKey(ctx); err != nil {
+		return err
+	}
+	hasHooks := f.releases().HasHooksToHash()
+	hasValues := len(f.conn.loaded.Overrides.Values.Items())+len(f.conn.loaded.Overrides.Vars) > 0 || f.ws.liveSecrets != nil
+	if len(f.ws.hasher.Key) > 0 || (!hasHooks && !hasValues) {
+		return nil
+	}
+	err := c.createHashKey(ctx)
+	switch {
+	case err == nil || ctx.Err() != nil:
+		return err
+	case hasHooks:
+		remarks.Add(plan.Note(plan.TypeSecret,
+			"the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err))
+	default:
+		remarks.Add(plan.Note(plan.TypeSecret, "the revision gets no hashes of the values of --set and --values: %v", err))
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// describer returns the intent of a run for one of its manifests.
+type describer func(plan.Manifest) journal.Intent
+
+// newIntent returns the facts that follow from the plan. Each type of run adds its own.
+func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
+	in := c.ws.findInput(m.Name)
+	policy := c.result.Planner.Policy
+	t := c.conn.targets[m.Name]
+	record := state.RunInfo{
+		DefaultNamespace:  c.namespaceToRecord(m),
+		FieldManager:      policy.FieldManager,
+		Project:           c.conn.loaded.Project(),
+		IsInstallation:    new(t.IsInstallation),
+		CreatedNamespaces: listNamespacesToRecord(*in, policy.Prune),
+		ChartDefinitions:  in.ChartDefinitions,
+	}
+	if !t.IsInstallation && c.conn.loaded.File.IsPreview(t.Qualifier) {
+		record.CreatedNamespaces = state.MarkPreview(record.CreatedNamespaces)
+	}
+	it := journal.NewIntent(c.Plan, m, record, c.ws.hasher)
+	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
+	it.HasProvider = in.Authoritative
+	return it
+}
+
+// findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
+// a revision for them.
+func (c *comparison) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
+	var r history.Revision
+	var moved []state.Entry
+	reader := c.conn.store.NewReader()
+	for _, o := range c.Plan.Objects {
+		e, _ := rec.Find(o.Ref)
+		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()
+		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || !isLiveAndWanted {
+			continue
+		}
+		claims, err := c.result.Planner.Claims(ctx, o.Ref)
+		i := slices.IndexFunc(claims, func(claim planner.Claim) bool {
+			return claim.Manifest != rec.Manifest && claim.ContentHash != ""
+		})
+		if i >= 0 {
+			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
+			var other *state.Record
+			other, err = reader.Read(ctx, claims[i].Address)
+			if err == nil {
+				e, _ = other.Find(o.Ref)
+				r = history.DescribeLastRun(other)
+			}
+			e.Key.Manifest = rec.Manifest
+			r.Imported = "manifest " + claims[i].Manifest
+			moved = append(moved, e)
+		}
+		if err != nil {
+			klog.V(2).InfoS("the content from before a move is unknown", "object", o.Ref, "error", err)
+		}
+	}
+	r.Number = 0
+	r.Result = cmp.Or(r.Result, history.Done)
+	moved = slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
+	return journal.Import{Revision: r, Entries: moved}
+}

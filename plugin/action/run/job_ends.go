@@ -1,0 +1,67 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// storeJobEnds stores the ends of Jobs in the records that the run hasn't written. It may only have waited for a Job
+// again, or have found it failed. The writer must hold no lock.
+func (w *writer) storeJobEnds(ctx context.Context, c *comparison, written *transaction) {
+	for _, m := range c.Plan.Manifests {
+		if m.Record == nil || written.held[m.Name] != nil || ctx.Err() != nil {
+			continue
+		}
+		ended := listEndedJobs(c.Plan, m, written.outcome)
+		if len(ended) == 0 {
+			continue
+		}
+		if err := w.saveJobEnds(ctx, c.conn, m, ended); err != nil {
+			w.result.Findings.Add(plan.Warning(plan.TypeHistory, "manifest %s: the record doesn't know how %s has ended: %v",
+				m.Name, ended[0].Key.Ref(), err).In(m.Name))
+		}
+	}
+}
+
+// listEndedJobs returns the entries, with their new ends, of the Jobs that a later run would otherwise misjudge.
+func listEndedJobs(p *plan.Plan, m plan.Manifest, outcome apply.Result) (ended []state.Entry) {
+	for _, o := range p.Objects {
+		if o.Manifest != m.Name || o.Op != plan.OpNone || !readiness.HasTTL(o.Desired.Body) {
+			continue
+		}
+		end := cmp.Or(readiness.ReadJobEnd(o.Live), o.JobEnd)
+		i := slices.IndexFunc(outcome.Objects, func(r apply.ObjectResult) bool { return r.Ref == o.Ref })
+		if i >= 0 {
+			end = cmp.Or(outcome.Objects[i].JobEnd, end)
+		}
+		e, _ := m.Record.Find(o.Ref)
+		if e.HasBody() && end != "" && end != cmp.Or(e.JobEnd, readiness.JobCompleted) {
+			e.JobEnd = end
+			ended = append(ended, e)
+		}
+	}
+	return ended
+}
+
+func (w *writer) saveJobEnds(ctx context.Context, conn *connection, m plan.Manifest, ended []state.Entry) error {
+	if err := w.lockRecords(ctx, conn, m); err != nil {
+		return err
+	}
+	defer w.unlock(ctx)
+	session := w.held[m.Name]
+	session.KeepLastRun()
+	for _, seen := range ended {
+		e, _ := session.Record().Find(seen.Key.Ref())
+		if e.UID == seen.UID && e.ContentHash == seen.ContentHash { // otherwise a later run has replaced the Job
+			e.JobEnd = seen.JobEnd
+			session.Applied(e)
+		}
+	}
+	return session.Save(ctx, false, state.Metadata{})
+}

@@ -1,0 +1,53 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+type acceptingObserver struct{ Observer }
+
+func (acceptingObserver) Replanned(context.Context, *plan.Plan) error { return nil }
+
+func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
+	newPlan := func(op plan.Op, err error) *plan.Plan {
+		return &plan.Plan{Objects: []*plan.Object{
+			{Ref: object.Ref{Kind: "ConfigMap", Name: "a"}, Op: plan.OpUpdate},
+			{Ref: object.Ref{Kind: "ConfigMap", Name: "b"}, Op: op, Err: err},
+		}}
+	}
+	failOn, err := failon.Parse("data", failon.ListWords())
+	require.NoError(t, err)
+	unreadable := newPlan(plan.OpError, errors.New("timeout"))
+	unreadable.FailOn = failOn
+	for name, c := range map[string]struct {
+		next     *plan.Plan
+		isAtomic bool
+		fails    string
+	}{
+		"the same changes":             {next: newPlan(plan.OpUpdate, nil), isAtomic: true},
+		"a conflict":                   {next: newPlan(plan.OpRefuse, nil)},
+		"a conflict with --atomic":     {next: newPlan(plan.OpRefuse, nil), isAtomic: true, fails: "--atomic needs a plan"},
+		"a failed read with --fail-on": {next: unreadable, fails: "--fail-on can't check"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := &Apply{options: Options{Agreed: true}, own: ApplyOptions{Atomic: c.isAtomic}}
+			a.propose(newPlanned(newPlan(plan.OpUpdate, nil)))
+			w := newWriter(a.options, acceptingObserver{})
+			err := a.replacePlan(t.Context(), w, newPlanned(c.next), &records.ChangedError{IsExpected: true})
+			if c.fails == "" {
+				require.NoError(t, err)
+				return
+			}
+			require.ErrorContains(t, err, c.fails)
+		})
+	}
+}

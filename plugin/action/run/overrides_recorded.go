@@ -1,0 +1,61 @@
+package run
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/images"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// A revision has the overrides of its run. The record has their names, and hashes of the values of charts. So
+// the next run can warn without a request for the history.
+
+const maxOverridesInText = 5
+
+// listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
+func (f *builtFiles) listOverrides(manifest string) []override.Item {
+	return slices.DeleteFunc(append(f.images.listItems(manifest), f.conn.loaded.Overrides.Items()...), func(item override.Item) bool {
+		return !slices.ContainsFunc(f.results, func(r builder.Result) bool {
+			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
+		})
+	})
+}
+
+// describeOverrides returns the overrides for the revision of a manifest.
+func (f *builtFiles) describeOverrides(manifest string) (all []history.Override) {
+	for _, item := range f.listOverrides(manifest) {
+		o := history.Override{Flag: item.Flag, Key: item.Key}
+		if item.Flag == override.FlagImage {
+			o.Image = item.Value
+			o.Source = f.images.findSource(manifest, item.Key)
+		} else {
+			o.Hash = item.Hash(f.ws.hasher.Key)
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// describeFileImages returns history.Settings.FileImages. An override that hides a change of the files keeps the
+// earlier images, so that the next run reports the change too.
+func (f *builtFiles) describeFileImages(manifest string) map[string][]string {
+	byName := map[string][]string{}
+	for _, r := range f.results {
+		if r.Manifest != manifest {
+			continue
+		}
+		for image := range sets.New(r.ReplacedImages...) {
+			name := override.ParseImageName(image)
+			byName[name] = images.ListReplaced(r, name)
+			kept := f.images.findKept(manifest, name)
+			if len(kept.ListHidden(r, name)) > 0 {
+				byName[name] = kept.FileImages
+			}
+		}
+	}
+	return byName
+}

@@ -1,0 +1,262 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// builtFiles is a workspace whose desired objects come from files. diff and apply have one.
+type builtFiles struct {
+	conn *connection
+	ws   *workspace
+	// results has the built manifests. built has the facts about them that targets depend on.
+	results []builder.Result
+	built   map[string]*targeting.Built
+	// ownRules are the rules without the built-in ones.
+	ownRules rules.Config
+	// saved may be nil.
+	saved    *SavedPlan
+	images   deployedImages
+	upgrades releases.Upgrades
+	// changesNamespace is set by --change-namespace.
+	changesNamespace bool
+	// failed has the manifests with objects that aren't known, so nothing is deleted.
+	failed []string
+	// emptyFiles are files without content. They may have had objects, so nothing is deleted.
+	emptyFiles []string
+	// helmReleases has the releases of the run that Helm has installed and still lists.
+	helmReleases map[helm.Key]int
+	helmHomes    storage.Homes
+	// fingerprint allows the plan to skip objects that are unchanged according to their record or the
+	// local cache. It may be nil.
+	fingerprint func() (string, error)
+	// removed are the manifests that were removed from the file. searchErr says why more may be missing.
+	removed     []removedManifest
+	hasSearched bool
+	searchErr   error
+}
+
+type buildOptions struct {
+	// started is the time for renewals.
+	started time.Time
+	// saved has the images and the releases to build with. It may be nil.
+	saved *SavedPlan
+	// willPlan starts the requests that a plan needs.
+	willPlan bool
+	// hasPlanned is set for the second round of buildAndPlan. The first one has found upgrades and homes.
+	hasPlanned bool
+	upgrades   []releases.ID
+	homes      storage.Homes
+}
+
+// openFiles loads the manifests of a source, and reads their likely records. It writes nothing.
+func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*builtFiles, error) {
+	loaded, err := loader.Load(o.Source)
+	if err != nil {
+		return nil, err
+	}
+	ws, err := openWorkspace(ctx, loader, loaded, o)
+	if err != nil {
+		return nil, err
+	}
+	f := &builtFiles{
+		conn:             ws.conn,
+		ws:               ws,
+		built:            map[string]*targeting.Built{},
+		saved:            b.saved,
+		helmHomes:        b.homes,
+		upgrades:         releases.Upgrades{All: o.Plan.WriteUnchanged, Releases: b.upgrades},
+		changesNamespace: o.Plan.ChangeNamespace,
+	}
+
+	// These requests overlap with those for the records, and with the build.
+	f.conn.readHashKeyAhead(ctx)
+	if loaded.Source.ImagesFrom != "" && b.saved == nil {
+		f.conn.readImageSourceAhead(ctx)
+	}
+	if b.willPlan {
+		f.conn.client.ReadSchemasAhead(ctx)
+	}
+
+	if b.willPlan && loaded.IsRecorded {
+		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.conn.client) })
+	}
+	return f, f.findTargets(ctx)
+}
+
+// prepareForPlan checks the last build against the records, and makes the inputs of the planner.
+func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
+	if err := f.checkRecords(ctx); err != nil {
+		return err
+	}
+	if err := f.images.check(f.conn.loaded, f.results, &f.ws.remarks); err != nil {
+		return err
+	}
+	f.keepInstallOnly()
+	go f.ws.rules.Digest() // the planner needs it before its first request
+	if err := f.makeInputs(ctx, b.started); err != nil {
+		return err
+	}
+	f.ws.setOwnLabels()
+	if b.willPlan {
+		f.readUndoneAhead(ctx)
+	}
+	return f.releases().AddHookSamples(ctx)
+}
+
+// keepInstallOnly keeps the objects and the fields that charts only render for an installation.
+func (f *builtFiles) keepInstallOnly() {
+	kept, more := f.releases().KeepInstallOnly()
+	f.ws.records = kept
+	if len(more.RebaseRules) > 0 {
+		f.ws.rules = new(f.ws.rules.With(more))
+		f.ownRules = f.ownRules.With(more)
+	}
+}
+
+// releases returns the releases of the run's charts.
+func (f *builtFiles) releases() releases.Set {
+	charts := f.ws.newReleases(f.results)
+	charts.Saved = f.saved.releases()
+	charts.Upgrades = f.upgrades
+	charts.Homes = f.helmHomes
+	charts.Listed = f.helmReleases
+	return charts
+}
+
+// findImages returns the images that the build adds to those of --image, by manifest.
+func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images, error) {
+	if f.saved != nil {
+		f.images = deployedImages{list: f.saved.File.Images}
+		return f.images.parse()
+	}
+	if f.images.isComplete {
+		return f.images.parse()
+	}
+	if f.conn.loaded.UsesDeployedImages() && !f.conn.loaded.IsRecorded {
+		return nil, errors.New("--keep-images and --images-from need a record: name the manifest")
+	}
+	deployed, err := readDeployedImages(ctx, f.ws)
+	if err != nil {
+		return nil, err
+	}
+	f.images = deployed
+	return deployed.parse()
+}
+
+// placeRecords decides where the new records of a run that writes are stored.
+func (ws *workspace) placeRecords(ctx context.Context) (err error) {
+	for i := range ws.inputs {
+		in := &ws.inputs[i]
+		if in.Record != nil && !in.Unselected && err == nil {
+			in.Record, err = ws.conn.lookup.Place(ctx, in.Record)
+			ws.records[in.Manifest] = in.Record
+		}
+	}
+	return err
+}
+
+// checkRecords refuses the records of another project, and notes what the user should know about the others.
+func (f *builtFiles) checkRecords(ctx context.Context) error {
+	current, _ := f.conn.client.Namespace()
+	for _, name := range slices.Sorted(maps.Keys(f.ws.records)) {
+		rec := f.ws.records[name]
+		if err := f.conn.lookup.CheckProject(ctx, rec); err != nil {
+			return err
+		}
+		for _, n := range relevantNotes(rec) {
+			f.ws.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
+		}
+		f.ws.warnAboutDamage(rec)
+		f.conn.lookup.SuggestMigration(ctx, rec)
+		if f.conn.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
+			f.ws.remarks.Add(preflight.AnnounceNamespace(f.conn.targets[name], rec, current)...)
+		}
+	}
+	return nil
+}
+
+// relevantNotes returns the notes about unreadable parts of a record. They are irrelevant until
+// something was applied, since a failed first run leaves a record without bodies.
+func relevantNotes(rec *state.Record) []string {
+	if !slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return e.ContentHash != "" }) {
+		return nil
+	}
+	return rec.Notes
+}
+
+// build builds all manifests for their targets.
+func (f *builtFiles) build(ctx context.Context) error {
+	deployed, err := f.findImages(ctx)
+	if err != nil {
+		return err
+	}
+	options := input.BuildOptions{
+		Client:     f.conn.client,
+		Namespaces: f.conn.targets.listNamespaces(),
+		History:    f.releases().History,
+		Images:     deployed,
+	}
+	built, err := f.conn.loader.Build(ctx, f.conn.loaded, options)
+	if err != nil {
+		return err
+	}
+	f.results = built.Results
+	f.ws.rules = &built.Rules
+	f.ownRules = built.OwnRules
+	f.failed = built.Failed
+	f.emptyFiles = built.EmptyFiles
+	f.helmReleases, err = f.releases().FindListed(ctx)
+	if err != nil {
+		return err
+	}
+	go built.Rules.Digest() // the planner needs it later
+	kinds := &scopes{ctx: ctx, client: f.conn.client}
+	defined := builder.WithDefinitions(f.results, kinds)
+	for i, r := range f.results {
+		namespace := f.conn.targets[r.Manifest].Namespace
+		f.built[r.Manifest] = describeBuilt(r, namespace, defined)
+		f.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)
+	}
+	results, err := builder.Finish(ctx, f.results, kinds, "")
+	if kinds.err != nil { // one error for the connection, not one for each object
+		return fmt.Errorf("discover the kinds that %s serves: %w", f.conn.client.Context().Server, kinds.err)
+	}
+	if err != nil {
+		return err
+	}
+	f.results, err = withoutExisting(ctx, f.conn.client, results, f.ws.records)
+	if err != nil {
+		return err
+	}
+	return preflight.RefuseReserved(f.conn.store.Home, f.results)
+}
+
+// listTexts returns the texts that the selected manifests have for the user.
+func (f *builtFiles) listTexts() (all []ManifestText) {
+	for _, r := range f.results {
+		if r.Text != "" && f.conn.loaded.Selected[r.Manifest] {
+			all = append(all, ManifestText{r.Manifest, r.Text})
+		}
+	}
+	return all
+}

@@ -1,0 +1,156 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// makeInputs sets the inputs of the planner.
+func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
+	f.warnAboutRules()
+	if err := f.readHashKey(ctx); err != nil {
+		f.ws.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
+	}
+	for _, r := range f.results {
+		f.ws.remarks.Add(preflight.ListBuildWarnings(r)...)
+		f.ws.addInput(planner.Input{
+			Manifest:         r.Manifest,
+			Objects:          r.Objects,
+			Record:           f.ws.records[r.Manifest],
+			DefaultNamespace: r.DefaultNamespace,
+			Unselected:       !f.conn.loaded.Selected[r.Manifest],
+			Authoritative:    r.AlwaysSync,
+			Project:          f.conn.loaded.Project(),
+			Refused:          preflight.ListDuplicates(r),
+			Hooks:            f.releases().HookRefs(r),
+			Releases:         f.releases().Keys(r),
+		}, r.Releases)
+		releases.KeepOutliving(f.ws.findInput(r.Manifest), r.Releases)
+	}
+	f.dropUndeclared(ctx)
+	return f.nameVersions(ctx, started)
+}
+
+// dropUndeclared implements --validate=warn and --validate=ignore.
+func (f *builtFiles) dropUndeclared(ctx context.Context) {
+	level := f.conn.loaded.Source.Validate
+	if level != "warn" && level != "ignore" {
+		return
+	}
+	var all []*object.Object
+	for _, r := range f.results {
+		for i := range r.Objects {
+			all = append(all, &r.Objects[i])
+		}
+		for _, release := range r.Releases {
+			for i := range release.Hooks {
+				all = append(all, &release.Hooks[i].Object)
+			}
+		}
+	}
+	dropped := planner.DropUndeclared(ctx, f.conn.client, f.ws.inputs, all)
+	if level == "warn" {
+		f.ws.remarks.AddCautions(plan.TypeInput, dropped)
+	}
+}
+
+// readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
+// values. A cluster without a key isn't an error.
+func (f *builtFiles) readHashKey(ctx context.Context) error {
+	key, err := f.ws.awaitHashKey(ctx)
+	f.ws.hasher = state.NewHasher(key, err)
+	f.ws.hasher.Hide = f.findHiddenPlaces(ctx)
+	f.ws.hasher.Secrets = builder.SecretsOf(f.results)
+	if errors.Is(err, state.ErrNoHashKey) || !f.hasHashedValues() {
+		return nil
+	}
+	return err
+}
+
+// findHiddenPlaces returns mask.Hasher.Hide: the rules of the files, and the secret settings of Applications. Without
+// a schema, the places that the record hides stay hidden.
+func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
+	settings := map[object.Ref][]mask.Rule{}
+	config := f.ws.rules
+	for _, r := range f.results {
+		for _, o := range r.Objects {
+			if !kinds.IsApplication(o.Ref()) {
+				continue
+			}
+			hidden, isKnown := f.conn.settings.FindSecrets(ctx, o.Body)
+			e, isRecorded := cmp.Or(f.ws.records[r.Manifest], &state.Record{}).Find(o.Ref())
+			if isRecorded && !isKnown {
+				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
+			}
+			settings[o.Ref()] = hidden
+		}
+	}
+	return func(body map[string]any) []mask.Rule {
+		return append(rules.MaskRulesFor(config, body), settings[object.RefOf(body)]...)
+	}
+}
+
+// hasHashedValues reports whether any built or recorded object has values that a record stores as
+// hashes.
+func (f *builtFiles) hasHashedValues() bool {
+	for _, rec := range f.ws.records {
+		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
+			return true
+		}
+	}
+	for _, r := range f.results {
+		hasSecretValues := func(o object.Object) bool {
+			ref := o.Ref()
+			return ref.GroupKind() == kinds.Secret || len(f.ws.hasher.Hidden(o.Body)) > 0
+		}
+		if slices.ContainsFunc(r.Objects, hasSecretValues) {
+			return true
+		}
+	}
+	return false
+}
+
+// nameVersions renames versioned objects to their current version, in the inputs and in the
+// results.
+func (f *builtFiles) nameVersions(ctx context.Context, started time.Time) error {
+	policy := planner.ManifestPolicy()
+	policy.Rules = f.ws.rules
+	versions := planner.Planner{Cluster: f.conn.client, Policy: policy, Hasher: f.ws.hasher}
+	for i := range f.ws.inputs {
+		in, err := versions.WithRenewals(ctx, f.ws.inputs[i], started)
+		if err == nil {
+			in, err = versions.WithVersions(ctx, in)
+		}
+		if err != nil {
+			return err
+		}
+		f.ws.inputs[i] = in
+		f.results[i].Objects = in.Objects
+	}
+	return nil
+}
+
+// warnAboutRules warns about rules and annotations that have no effect.
+func (f *builtFiles) warnAboutRules() {
+	var all []object.Object
+	for _, r := range f.results {
+		all = append(all, r.Objects...)
+	}
+	f.ws.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.ws.rules, all))
+	f.ws.remarks.Add(noteIgnoredAnnotations(all)...)
+}

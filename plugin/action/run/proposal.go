@@ -1,0 +1,162 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/held"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// proposal is a plan with its work, and with the reasons not to write it. Each type of run embeds one.
+type proposal struct {
+	conn     *connection
+	planned  *comparison
+	isDryRun bool
+	// toLock has the names of the manifests whose records the run locks.
+	toLock sets.Set[string]
+	// hasWork is set if the run writes or waits.
+	hasWork bool
+	// question is empty if the run only waits.
+	question string
+	// finder finds the effects of the plan.
+	finder effects.Finder
+
+	// refusalErr comes from a guard that stops the whole run.
+	refusalErr error
+	// incompleteErr is set if the plan lacks objects that the run can't leave to the next one.
+	incompleteErr error
+	// endErr is a refusal with which the run will end after its writes. A dry run reports it too.
+	endErr error
+	// forbiddenErr lists the rights that the user lacks.
+	forbiddenErr error
+	// obstacleErr is the first reason not to write, apart from rights. findEffects sets it.
+	obstacleErr error
+}
+
+// newProposal proposes to write the changed objects and records of a plan.
+func newProposal(c *comparison, o Options, question string) proposal {
+	p := proposal{
+		conn:     c.conn,
+		planned:  c,
+		isDryRun: o.DryRun,
+		toLock:   c.Plan.FindChangedManifests(),
+		hasWork:  hasWork(c.Plan) || (!o.Apply.NoWait && resumesWaiting(c.Plan)),
+		finder:   c.newFinder(),
+	}
+	if hasWrites(c.Plan) {
+		p.question = question
+	}
+	if o.LockTimeout > 0 {
+		p.queueBehindRuns()
+	}
+	return p
+}
+
+// Plan implements Run.
+func (p *proposal) Plan() *plan.Plan { return p.planned.Plan }
+
+// IsForbidden implements Run.
+func (p *proposal) IsForbidden() bool { return p.forbiddenErr != nil }
+
+// Obstacle implements Run.
+func (p *proposal) Obstacle() error {
+	if p.forbiddenErr != nil {
+		return p.forbiddenErr
+	}
+	return p.obstacleErr
+}
+
+// Question implements Run.
+func (p *proposal) Question() string {
+	if !p.mayWrite() {
+		return ""
+	}
+	return p.question
+}
+
+func (p *proposal) mayWrite() bool { return p.Obstacle() == nil && !p.isDryRun }
+
+// addWork makes the run lock a record, even if the plan doesn't change it.
+func (p *proposal) addWork(manifest string) {
+	p.toLock.Insert(manifest)
+	p.hasWork = true
+}
+
+// queueBehindRuns makes a run without changes take its turn. The run that is underway may change the objects that
+// look unchanged now.
+func (p *proposal) queueBehindRuns() {
+	for _, m := range p.planned.Plan.Manifests {
+		if m.Record != nil && m.Record.LastRun.Result == state.ResultRunning {
+			p.toLock.Insert(m.Name)
+		}
+	}
+}
+
+// listToLock returns the manifests of toLock, sorted by name.
+func (p *proposal) listToLock() []plan.Manifest {
+	manifests := slice.Filter(p.planned.Plan.Manifests, func(m plan.Manifest) bool { return p.toLock.Has(m.Name) })
+	slices.SortFunc(manifests, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
+	return manifests
+}
+
+// review completes the first plan of a run. It checks the user's rights while it finds the effects.
+func (p *proposal) review(ctx context.Context) error {
+	awaitRights := askForRights(ctx, p.planned, p.listToLock())
+	if err := p.findEffects(ctx); err != nil {
+		return err
+	}
+	p.forbiddenErr = checkRights(ctx, p.planned, awaitRights, p.isDryRun)
+	return nil
+}
+
+// findEffects adds the effects to the plan. It then sets the obstacle, since --fail-on may refuse an effect.
+func (p *proposal) findEffects(ctx context.Context) error {
+	current := p.planned.Plan
+	if err := addEffects(ctx, p.finder, current, report.SelectObjects(current, report.Selection{})); err != nil {
+		return err
+	}
+	if p.refusalErr == nil {
+		p.refusalErr = refuseFindings(current)
+	}
+	p.obstacleErr = p.findObstacle()
+	if p.obstacleErr != nil && p.refusalErr == nil {
+		p.obstacleErr = appendLines(p.obstacleErr, held.ExplainPlan(current))
+	}
+	return nil
+}
+
+// hasWork reports whether a plan writes, or waits for objects that another user or a controller
+// creates.
+func hasWork(p *plan.Plan) bool {
+	return hasWrites(p) || slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpExists })
+}
+
+// hasWrites reports whether a plan writes an object or a record.
+func hasWrites(p *plan.Plan) bool {
+	return slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op.Writes() }) ||
+		slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return m.Repair.IsNeeded() })
+}
+
+// resumesWaiting reports whether an earlier run ended while it waited for an object that still
+// isn't ready. Then this run waits for it too, although it writes nothing. Otherwise a repeated job
+// would succeed just because it was repeated. If an object has failed, waiting is useless.
+func resumesWaiting(p *plan.Plan) bool {
+	unready := p.NotReady()
+	hasFailed := slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Failed })
+	isAwaited := slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Awaited })
+	return (isAwaited || slices.ContainsFunc(p.Objects, needsConfirmation)) && !hasFailed
+}
+
+// needsConfirmation reports whether an awaited object may only seem ready, for example between two crashes.
+func needsConfirmation(o *plan.Object) bool {
+	return o.Awaited && o.Op == plan.OpNone && kinds.MayOwnPods(o.Ref) && !kinds.FindWorkload(o.Ref.GroupKind()).Ends
+}

@@ -1,0 +1,122 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
+func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) func() ([]cluster.Right, error) {
+	needed := append(recordRights(toLock), objectRights(c.Plan.Objects)...)
+	return cluster.ReadAhead(func() ([]cluster.Right, error) { return c.conn.lookup.FindMissingRights(ctx, needed) })
+}
+
+// checkRights returns an error if the user lacks a right for the planned writes. It only warns in
+// a dry run, or if the run itself may grant the rights.
+func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]cluster.Right, error), isDryRun bool) error {
+	missing, err := awaitRights()
+	if err != nil && ctx.Err() == nil {
+		c.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	text := "forbidden: this run needs permissions that you don't have (see " + manual.RBAC + "):"
+	for _, right := range missing {
+		text += "\n  cannot " + right.String()
+	}
+	if slices.ContainsFunc(missing, func(right cluster.Right) bool { return right.Namespace == state.Namespace }) {
+		text += "\n" + state.HomeAdvice
+	}
+	if isDryRun || mayGrantRights(ctx, c) {
+		c.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
+		return nil
+	}
+	return fmt.Errorf("%s\nnothing was written", text)
+}
+
+// mayGrantRights reports whether the user can write an object of the run that may add rights. Some
+// clusters make the creator of a Namespace its administrator.
+func mayGrantRights(ctx context.Context, c *comparison) bool {
+	granting := slice.Filter(c.Plan.Objects, func(o *plan.Object) bool {
+		return o.Op.Writes() &&
+			!o.IsRemovedFromFiles() &&
+			(o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
+	})
+	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == kinds.Namespace.Kind })
+	if i >= 0 {
+		granting = granting[i : i+1]
+	}
+	missing, err := c.conn.lookup.FindMissingRights(ctx, objectRights(granting))
+	return err == nil && len(granting) > 0 && len(missing) == 0
+}
+
+// recordRights lists the rights to lock and to write records.
+func recordRights(manifests []plan.Manifest) []cluster.Right {
+	var out []cluster.Right
+	var home state.Home
+	add := func(verb, resource, name string) {
+		out = append(out, cluster.Right{
+			Verb:      verb,
+			Resource:  schema.ParseGroupResource(resource),
+			Namespace: home.String(),
+			Name:      name,
+		})
+	}
+	for _, m := range manifests {
+		if m.Record == nil {
+			continue
+		}
+		home = m.Record.Home
+		add("create", "leases.coordination.k8s.io", "")
+		add("update", "configmaps", state.StateName(m.Record.Address().Name()))
+		if !m.Record.Exists {
+			add("create", "configmaps", "")
+			add("create", "secrets", "")
+		}
+	}
+	return out
+}
+
+// objectRights lists the rights for the planned writes. It skips kinds that aren't served yet.
+func objectRights(objects []*plan.Object) []cluster.Right {
+	applies := map[plan.Op][]string{
+		plan.OpCreate: {"create", "patch"}, plan.OpUpdate: {"patch"}, plan.OpAdopt: {"patch"},
+		plan.OpReplace: {"delete", "create", "patch"}, plan.OpDelete: {"delete"},
+	}
+	puts := map[plan.Op][]string{
+		plan.OpCreate: {"create"}, plan.OpUpdate: {"update"}, plan.OpReplace: {"delete", "create"}, plan.OpDelete: {"delete"},
+	}
+	var out []cluster.Right
+	for _, o := range objects {
+		if !o.MappingKnown {
+			continue
+		}
+		verbs := applies[o.Op]
+		right := cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
+		if o.Mapping.SupportsOnlyPut() {
+			verbs = puts[o.Op]
+		}
+		if right.Resource == (schema.GroupResource{Resource: "namespaces"}) {
+			right.Namespace = right.Name // a Role in the Namespace can grant it
+		}
+		for _, right.Verb = range verbs {
+			out = append(out, right)
+		}
+	}
+	return out
+}

@@ -1,0 +1,230 @@
+package rollback
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// FailedRun is an apply that --atomic rolls back.
+type FailedRun struct {
+	// Plan is the plan of the run. It has the live objects from before the run.
+	Plan *plan.Plan
+	// Written has the objects that the run has changed in the cluster.
+	Written map[object.Ref]bool
+	// Undone has the workloads that another user has rolled back during the run.
+	Undone map[object.Ref]bool
+	// Interrupted has the earlier runs whose writes are rolled back too, by manifest.
+	Interrupted map[string]*Interrupted
+	// Before has the records from before the run, by manifest.
+	Before map[string]*state.Record
+	// FromHelm has the objects of the releases that the run takes over, as Helm has deployed them.
+	FromHelm map[object.Ref]state.Entry
+	// Hasher is that of the files.
+	Hasher mask.Hasher
+}
+
+// Start is the state of the written objects before a failed run.
+type Start struct {
+	// Lost has the changes that can't be rolled back completely.
+	Lost []Lost
+	// LeftAlone has the earlier entries of the workloads that another user has rolled back, by manifest.
+	LeftAlone map[string][]state.Entry
+	// Outliving has the Namespaces and CRDs that the run has created, and that stay. Review sets it.
+	Outliving []plan.Leftover
+
+	run FailedRun
+	// entries, snapshots and replaced are those of the Destination.
+	entries   []state.Entry
+	snapshots map[object.Ref][]map[string]any
+	replaced  []object.Ref
+	// writable has the objects that the rollback may write. It deletes those without an entry.
+	writable sets.Set[object.Ref]
+	// onlyRecorded has the objects that the run has added to a record without a write. They leave it again if they are
+	// missing, or if another record lists them.
+	onlyRecorded sets.Set[object.Ref]
+	// unready has the objects that weren't ready before the run. The rollback doesn't wait for them.
+	unready []object.Ref
+	// takenOver has the objects that existed without a record.
+	takenOver []object.Ref
+	// definitions keep the version that the run has written. Review sets it.
+	definitions []object.Ref
+}
+
+// FindStart finds the earlier state of each object that the run has written, or an interrupted run before it.
+func (r FailedRun) FindStart() *Start {
+	s := &Start{
+		LeftAlone:    map[string][]state.Entry{},
+		run:          r,
+		snapshots:    map[object.Ref][]map[string]any{},
+		writable:     sets.New[object.Ref](),
+		onlyRecorded: sets.New[object.Ref](),
+	}
+	for _, earlier := range r.Interrupted {
+		s.replaced = append(s.replaced, earlier.Replaced...)
+	}
+	for _, o := range r.listObjects() {
+		earlier := r.Interrupted[o.Manifest]
+		switch {
+		case earlier != nil && earlier.Changed.Has(o.Ref):
+			s.add(o, earlier.findOrigin(o))
+		case r.Written[o.Ref]:
+			s.add(o, r.findOrigin(o))
+		case o.IsFirstCreation(), o.IsNewToRecord && !o.Untracked:
+			s.onlyRecorded.Insert(o.Ref)
+		}
+	}
+	return s
+}
+
+// NewDestination returns the start as the destination of a rollback. recorded are the entries that the written
+// records have now.
+func (s *Start) NewDestination(recorded []state.Entry) Destination {
+	earlier := state.RecordOf("", s.entries)
+	return Destination{
+		Name:    "the start of the run",
+		Entries: s.entries,
+		Record:  state.RecordOf("", recorded),
+		HashKey: s.run.Hasher.Key,
+		Covers:  s.writable.Union(s.onlyRecorded).Has,
+		WasRecorded: func(ref object.Ref) bool {
+			_, found := earlier.Find(ref)
+			return found
+		},
+		Replaced:           s.replaced,
+		Snapshots:          s.snapshots,
+		RestoresSecrets:    true,
+		SkipsLost:          true,
+		DeletesClaims:      true,
+		DeletesDefinitions: true,
+	}
+}
+
+// listObjects returns the objects of the plan, and the further ones that interrupted runs have changed.
+func (r FailedRun) listObjects() []*plan.Object {
+	all := slices.Clone(r.Plan.Objects)
+	planned := indexObjects(r.Plan)
+	for _, manifest := range slices.Sorted(maps.Keys(r.Interrupted)) {
+		earlier := r.Interrupted[manifest]
+		for _, ref := range slices.SortedFunc(maps.Keys(earlier.Changed), object.CompareRefs) {
+			if planned[ref] == nil {
+				all = append(all, &plan.Object{Manifest: manifest, Ref: ref, Live: earlier.Live[ref].Body})
+			}
+		}
+	}
+	return all
+}
+
+// origin is the state that an object returns to.
+type origin struct {
+	// entry is zero if the state is unknown. manifest gets the object back.
+	entry    state.Entry
+	manifest string
+	// isCreated is set if neither the cluster nor a record had the object.
+	isCreated bool
+	// isDeleted is set if an interrupted run has deleted the object.
+	isDeleted bool
+	// isFromInterrupted is set if an interrupted run has changed the object, or was going to.
+	isFromInterrupted bool
+	// isTakenOver is set if the entry has the live values from before the run.
+	isTakenOver bool
+	wasReady    bool
+}
+
+func (r FailedRun) findOrigin(o *plan.Object) origin {
+	wasMissing := o.Live == nil && o.JobEnd != readiness.JobFailed
+	found := origin{manifest: o.Manifest, wasReady: wasMissing || r.Plan.WasReady(o)}
+	entry, manifest := r.findEntryBefore(o)
+	needsLiveValues := o.Handover.IsGiver && !entry.HasBody() // otherwise its host or port would stay without an owner
+	switch {
+	case manifest != "" && !needsLiveValues:
+		found.entry = entry
+		found.entry.JobEnd = o.JobEnd
+		if o.Live != nil { // an unfinished Job must run again
+			found.entry.JobEnd = readiness.ReadJobEnd(o.Live)
+		}
+		found.manifest = manifest
+	case o.Err != nil: // it may have existed
+	case o.Live == nil:
+		found.isCreated = true
+	case o.IsRemovedFromFiles() && manifest != "":
+		found.entry = describeDeleted(o, entry, r.Hasher)
+	case o.IsRemovedFromFiles():
+		found.entry = r.FromHelm[o.Ref]
+	default:
+		found.entry, found.isTakenOver = describeEarlier(o, r.Hasher)
+	}
+	return found
+}
+
+func (i *Interrupted) findOrigin(o *plan.Object) origin {
+	entry, isRecorded := i.Before.Find(o.Ref)
+	return origin{
+		entry:             entry,
+		manifest:          o.Manifest,
+		isCreated:         !isRecorded && (o.Live == nil || i.Created.Has(o.Ref)),
+		isDeleted:         isRecorded && o.Live == nil,
+		wasReady:          true,
+		isFromInterrupted: true,
+	}
+}
+
+// findEntryBefore returns the entry that any record had for an object, and the manifest that gets the object
+// back. That is "" without an entry. The entry of an unfinished apply doesn't count.
+func (r FailedRun) findEntryBefore(o *plan.Object) (state.Entry, string) {
+	for _, name := range append([]string{o.Manifest}, slices.Sorted(maps.Keys(r.Before))...) {
+		e, _ := cmp.Or(r.Before[name], &state.Record{}).Find(o.Ref)
+		if e.ContentHash == "" {
+			continue
+		}
+		hasLostObjects := func(m plan.Manifest) bool { return m.Name == name && m.Moved > 0 }
+		if slices.ContainsFunc(r.Plan.Manifests, hasLostObjects) {
+			return e, name
+		}
+		return e, o.Manifest // the other record still lists it
+	}
+	return state.Entry{}, ""
+}
+
+// add notes the state that one object returns to.
+func (s *Start) add(o *plan.Object, to origin) {
+	switch {
+	case to.isCreated:
+		s.writable.Insert(o.Ref)
+	case to.entry.ContentHash == "":
+		s.lose(o.Ref, "it had no record, and its earlier values are unknown")
+	case s.run.Undone[o.Ref]:
+		to.entry.UID = string(o.UID)
+		s.LeftAlone[to.manifest] = append(s.LeftAlone[to.manifest], to.entry)
+	case !to.entry.HasBody():
+		s.lose(o.Ref, "the previously applied object is unknown, because the record has only its hash")
+	default:
+		s.addEntry(o, to)
+		s.noteLosses(o, to)
+	}
+}
+
+func (s *Start) addEntry(o *plan.Object, to origin) {
+	to.entry.Key.Manifest = to.manifest
+	to.entry.Key.Namespace = o.Ref.Namespace // the original tool gives cluster-scoped objects a namespace
+	s.entries = append(s.entries, to.entry)
+	s.writable.Insert(o.Ref)
+	s.snapshots[o.Ref] = []map[string]any{o.Live, o.Desired.Body}
+	if o.Op == plan.OpReplace {
+		s.replaced = append(s.replaced, o.Ref)
+	}
+	if to.isTakenOver {
+		s.takenOver = append(s.takenOver, o.Ref)
+	}
+	if !to.wasReady {
+		s.unready = append(s.unready, o.Ref)
+	}
+}

@@ -1,0 +1,343 @@
+package rollback
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+func body(t *testing.T, text string) map[string]any {
+	t.Helper()
+	out := map[string]any{}
+	require.NoError(t, yaml.Unmarshal([]byte(text), &out))
+	return out
+}
+
+// world is a run with one manifest, and its record from before the run.
+type world struct {
+	t   *testing.T
+	h   mask.Hasher
+	run FailedRun
+}
+
+func newWorld(t *testing.T) *world {
+	t.Helper()
+	h := mask.Hasher{Key: make([]byte, 32)}
+	return &world{t: t, h: h, run: FailedRun{
+		Plan:    &plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}},
+		Written: map[object.Ref]bool{}, Hasher: h,
+		Before: map[string]*state.Record{},
+	}}
+}
+
+// did adds an object that the run has written. live is empty if the object didn't exist before.
+func (w *world) did(op plan.Op, desired, live string) *plan.Object {
+	w.t.Helper()
+	o := &plan.Object{Manifest: "m", Op: op}
+	if live != "" {
+		o.Live = body(w.t, live)
+		o.Ref = object.RefOf(o.Live)
+	}
+	if desired != "" {
+		o.Desired = object.Object{Body: body(w.t, desired)}
+		o.Ref = o.Desired.Ref()
+		o.Key = state.KeyOf("m", o.Desired)
+	}
+	w.run.Plan.Objects = append(w.run.Plan.Objects, o)
+	w.run.Written[o.Ref] = true
+	return o
+}
+
+// recorded returns the entry after an apply of this object.
+func (w *world) recorded(text string) state.Entry {
+	w.t.Helper()
+	b := body(w.t, text)
+	keyed, err := w.h.Keyed(b)
+	require.NoError(w.t, err)
+	hash, err := w.h.Content(b)
+	require.NoError(w.t, err)
+	return state.Entry{Key: state.KeyOf("m", object.Object{Body: b}), ContentHash: hash, Body: keyed}
+}
+
+// undone has the results of both steps before the planner.
+type undone struct {
+	*Start
+	*Restoration
+}
+
+// back rolls the run back. entries are those of the record before it.
+func (w *world) back(entries ...state.Entry) undone {
+	w.run.Before["m"] = state.RecordOf("m", entries)
+	live := map[object.Ref]Live{}
+	var now []state.Entry
+	for _, o := range slice.Reject(w.run.Plan.Objects, (*plan.Object).IsRemovedFromFiles) {
+		live[o.Ref] = Live{Body: object.FoldStringData(o.Desired.Body)}
+		now = append(now, state.Entry{Key: o.Key, ContentHash: "new"})
+	}
+	start := w.run.FindStart()
+	restoration := start.NewDestination(now).Restore(live)
+	start.Review(restoration, &plan.Plan{})
+	return undone{start, restoration}
+}
+
+const (
+	fast   = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: fast}}"
+	slow   = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: slow}}"
+	oldKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: old}, data: {l: c2FtZQ==}}"
+	newKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: new}, data: {l: c2FtZQ==}}"
+)
+
+func TestRollbackRestoresRecordedObjects(t *testing.T) {
+	w := newWorld(t)
+	w.did(plan.OpUpdate, slow, fast)
+	b := w.back(w.recorded(fast))
+	require.Len(t, b.Objects, 1)
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
+	assert.Empty(t, b.Lost)
+}
+
+// The rollback restores the recorded object, not manual changes of the live one.
+func TestRollbackDoesNotRestoreDrift(t *testing.T) {
+	w := newWorld(t)
+	w.did(plan.OpUpdate, fast, slow)
+	b := w.back(w.recorded(fast))
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
+}
+
+func TestRollbackDeletesCreatedObjects(t *testing.T) {
+	w := newWorld(t)
+	made := w.did(plan.OpCreate, slow, "")
+	other := &plan.Object{Manifest: "m", Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "other"}, Op: plan.OpDelete}
+	b := w.back()
+	assert.Empty(t, b.Objects)
+	assert.Empty(t, b.Lost)
+	next := &plan.Plan{
+		Objects:  []*plan.Object{made, other},
+		Leftover: []plan.Leftover{{}},
+	}
+	b.Review(b.Restoration, next)
+	assert.Equal(t, []*plan.Object{made}, next.Objects, "the plan has no other recorded objects")
+	assert.Empty(t, next.Leftover)
+}
+
+// The run has recreated a recorded object that was missing. The rollback keeps it in its recorded
+// state.
+func TestRollbackKeepsRecreatedObjects(t *testing.T) {
+	w := newWorld(t)
+	w.did(plan.OpCreate, slow, "")
+	b := w.back(w.recorded(fast))
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
+}
+
+func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
+	live := "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: b2xk, l: c2FtZQ==, theirs: eA==}}"
+	w := newWorld(t)
+	w.did(plan.OpUpdate, newKey, live)
+	b := w.back(w.recorded(oldKey))
+	require.Empty(t, b.Lost)
+	assert.True(t, object.Equal(body(t, oldKey), b.Objects[0].Body), "the values stay in data or stringData")
+
+	w = newWorld(t)
+	w.did(plan.OpUpdate, newKey, "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: ZHJpZnQ=, l: ZHJpZnQ=}}")
+	b = w.back(w.recorded(oldKey))
+	assert.Empty(t, b.Objects)
+	require.Len(t, b.Lost, 1)
+	assert.Contains(t, b.Lost[0].String(), "Secret x/s: its secret values differ from the start of the run: k")
+}
+
+func TestRollbackReportsLosses(t *testing.T) {
+	for name, c := range map[string]struct {
+		did     func(w *world) *plan.Object
+		entry   func(w *world) []state.Entry
+		reason  string
+		desired int
+	}{
+		"a record of the original tool": {
+			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
+			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.Body = nil; return []state.Entry{e} },
+			reason: "has only its hash",
+		},
+		"deleted": {
+			did:    func(w *world) *plan.Object { return w.did(plan.OpDelete, "", fast) },
+			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			reason: "as a new object", desired: 1,
+		},
+		"fields of other managers": {
+			did: func(w *world) *plan.Object {
+				o := w.did(plan.OpUpdate, slow, fast)
+				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}}}
+				return o
+			},
+			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			reason: "the change that a, b had made to data.mode", desired: 1,
+		},
+		"a hotfix": {
+			did: func(w *world) *plan.Object {
+				o := w.did(plan.OpUpdate, fast, slow)
+				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "kubectl-edit"}}}}
+				return o
+			},
+			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			reason: "the change that kubectl-edit had made to data.mode", desired: 1,
+		},
+	} {
+		w := newWorld(t)
+		c.did(w)
+		b := w.back(c.entry(w)...)
+		require.Len(t, b.Lost, 1, name)
+		assert.Contains(t, b.Lost[0].Reason, c.reason, name)
+		assert.Len(t, b.Objects, c.desired, name)
+	}
+}
+
+func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
+	w := newWorld(t)
+	o := w.did(plan.OpUpdate, slow, fast)
+	w.run.Written = nil
+	b := w.back(w.recorded(fast))
+	assert.Equal(t, []object.Ref{o.Ref}, b.Kept)
+	assert.Empty(t, b.Objects)
+	next := &plan.Plan{Objects: []*plan.Object{o}}
+	b.Review(b.Restoration, next)
+	assert.Empty(t, next.Objects)
+}
+
+// The rollback doesn't wait for an object that wasn't ready before the run.
+func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
+	job := func(image string, ready bool) string {
+		status := "{conditions: [{type: Failed, status: 'True'}]}"
+		if ready {
+			status = "{conditions: [{type: Complete, status: 'True'}]}"
+		}
+		return "{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: x}, spec: {template: {spec: {containers: [{image: " + image + "}]}}}, status: " + status + "}"
+	}
+	for _, ready := range []bool{true, false} {
+		w := newWorld(t)
+		o := w.did(plan.OpUpdate, job("b", ready), job("a", ready))
+		b := w.back(w.recorded(job("a", ready)))
+		require.Empty(t, b.Lost)
+		assert.Equal(t, ready, len(b.unready) == 0)
+		way := &plan.Object{Ref: o.Ref, Op: plan.OpUpdate}
+		b.Review(b.Restoration, &plan.Plan{Objects: []*plan.Object{way}})
+		assert.Equal(t, !ready, way.Strategy.NoWait)
+	}
+}
+
+func TestTakenOverObjectGetsItsEarlierValues(t *testing.T) {
+	for name, wasAnnounced := range map[string]bool{"at the first attempt": false, "after a run that didn't reach it": true} {
+		w := newWorld(t)
+		o := w.did(plan.OpUpdate, slow, fast)
+		o.Untracked = !wasAnnounced
+		o.Diff.Before = o.Live
+		o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictConflict}}
+		var before []state.Entry
+		if wasAnnounced {
+			before = []state.Entry{{Key: o.Key}}
+		}
+		b := w.back(before...)
+		assert.Empty(t, b.Lost, name)
+		require.Len(t, b.ListObjects("m"), 1, name)
+		assert.Equal(t, body(t, fast), b.Objects[0].Body, name)
+		assert.Len(t, ListTakenOver(w.run.Plan, plan.Manifest{Name: "m", Record: w.run.Before["m"]}, w.h), 1, name)
+	}
+}
+
+func TestEarlierValuesOfATakeoverAreHiddenLikeTheDesiredOnes(t *testing.T) {
+	w := newWorld(t)
+	o := w.did(plan.OpUpdate, slow, fast)
+	o.Untracked = true
+	o.Diff.Before = o.Live
+	o.Differences = []plan.Difference{{Path: ".data.mode"}}
+	m := plan.Manifest{Name: "m", Record: state.RecordOf("m", nil)}
+
+	// Like a secret source, the hasher only knows the desired value.
+	bySource := w.h
+	bySource.Hide = func(body map[string]any) []mask.Rule {
+		if object.Field(body, "data", "mode") != "slow" {
+			return nil
+		}
+		return mask.HidePaths(o.Ref, []object.Path{{"data", "mode"}})
+	}
+	entries := ListTakenOver(w.run.Plan, m, bySource)
+	require.Len(t, entries, 1)
+	assert.True(t, mask.IsKeyed(object.Field(entries[0].Body, "data", "mode")))
+
+	o.Desired.Unstructured().SetAnnotations(map[string]string{"werf.io/sensitive": "true"})
+	assert.Empty(t, ListTakenOver(w.run.Plan, m, w.h))
+}
+
+func TestConsentToAReplacementDoesNotCoverClaims(t *testing.T) {
+	set := object.Ref{Group: "apps", Kind: "StatefulSet", Namespace: "x", Name: "db"}
+	claim := object.Ref{Kind: "PersistentVolumeClaim", Namespace: "x", Name: "data"}
+	d := Destination{Record: state.RecordOf("m", nil), Replaced: []object.Ref{set, claim, {Kind: "Namespace", Name: "x"}}}
+	assert.Equal(t, []object.Ref{set}, d.ListReplaceable().UnsortedList())
+}
+
+func TestObjectsFollowTheDefinitionThatStays(t *testing.T) {
+	const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.a.example},
+  spec: {group: a.example, names: {kind: Widget}, conversion: {strategy: %s}, versions: [{name: v1, served: %t}, {name: v2, served: true}]}}`
+	const widget = "{apiVersion: a.example/v1, kind: Widget, metadata: {name: w, namespace: x}}"
+	for name, c := range map[string]struct {
+		strategy string
+		isServed bool
+		want     []string
+	}{
+		"the version is still served": {"Webhook", true, []string{"v1"}},
+		"only its name has changed":   {"None", false, []string{"v2"}},
+		"a webhook converts it":       {"Webhook", false, nil},
+	} {
+		w := newWorld(t)
+		earlier := fmt.Sprintf(definition, "None", true)
+		w.did(plan.OpUpdate, fmt.Sprintf(definition, c.strategy, c.isServed), earlier)
+		w.did(plan.OpUpdate, strings.Replace(widget, "v1", "v2", 1), widget)
+		b := w.back(w.recorded(earlier), w.recorded(widget))
+		var versions []string
+		for _, o := range b.Objects {
+			versions = append(versions, o.GVK().Version)
+		}
+		assert.Equal(t, c.want, versions, name)
+		assert.Len(t, b.Lost, 1-len(c.want), name)
+		assert.True(t, b.KeepsChanges(), name)
+	}
+}
+
+func TestFieldThatAKilledRunRemovedIsNoLostHotfix(t *testing.T) {
+	for lost, authors := range [][]compare.Author{nil, {{Manager: "kubectl-edit"}}} {
+		w := newWorld(t)
+		o := w.did(plan.OpUpdate, fast, slow)
+		o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: authors}}
+		before := state.RecordOf("m", []state.Entry{w.recorded(fast)})
+		w.run.Interrupted = map[string]*Interrupted{"m": {Before: before, Changed: sets.New(o.Ref)}}
+		assert.Len(t, w.back(before.Entries...).Lost, lost)
+	}
+}
+
+func TestDeletedGiverWithoutARecordedBodyReturnsFromItsLiveValues(t *testing.T) {
+	for secrecy, restored := range map[state.Secrecy]int{state.HiddenKnown: 1, state.HiddenUnread: 0} {
+		w := newWorld(t)
+		e := w.recorded(fast)
+		giver := w.did(plan.OpDelete, "", fast)
+		giver.Key = e.Key
+		giver.Handover.IsGiver = true
+		e.Body = nil
+		e.Secrecy = secrecy
+		b := w.back(e)
+		require.Len(t, b.Objects, restored)
+		assert.Len(t, b.Lost, 1-restored)
+		for _, o := range b.Objects {
+			assert.Equal(t, body(t, fast)["data"], o.Body["data"])
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// checkOneEnvironment refuses names without -e whose records belong to different environments.
+func checkOneEnvironment(all targets) error {
+	environments := sets.New[string]()
+	for _, t := range all {
+		if t.Qualifier != "" && !t.IsInstallation {
+			environments.Insert(t.Qualifier)
+		}
+	}
+	if len(environments) > 1 {
+		return host.Refuse("the manifests are recorded for the environments %s: use -e to choose one",
+			strings.Join(sets.List(environments), ", "))
+	}
+	return nil
+}
+
+// planManifests chooses a revision for each manifest, and plans all of them together.
+func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionPlan, error) {
+	histories := rollback.Histories{}
+	if err := histories.Read(ws.newHistoryReader(ctx, state.Address{}), r.manifests); err != nil {
+		return nil, fmt.Errorf("roll back: %w", err)
+	}
+	if r.current == nil && len(r.manifests) > 1 {
+		if err := r.findSeries(ctx, ws, histories); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range r.untouched {
+		ws.remarks.Add(plan.Note(plan.TypeRollback, "manifest %s keeps its objects, because the undone runs haven't changed it", name))
+	}
+
+	var choices []*choice
+	for _, name := range r.manifests {
+		c, err := r.startChoice(ctx, ws, histories, name)
+		if err != nil {
+			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
+		}
+		choices = append(choices, c)
+	}
+	if len(choices) > 1 {
+		return r.planSeveral(ctx, ws, choices)
+	}
+	p, err := choices[0].skipLive(ctx, ws)
+	if err != nil {
+		return nil, fmt.Errorf("roll back manifest %s: %w", r.manifests[0], err)
+	}
+	return p, nil
+}
+
+// planSeveral only plans a manifest separately if its newest candidate may be live.
+func (r *Rollback) planSeveral(ctx context.Context, ws *workspace, choices []*choice) (*revisionPlan, error) {
+	isOfOtherRun := func(c *choice) bool { return !c.step.From.IsSameRun(choices[0].step.From) }
+	if r.series == nil && slices.ContainsFunc(choices, isOfOtherRun) {
+		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+			"different runs have last changed these manifests, so their earlier revisions may never have run together"))
+	}
+	p, err := r.planChoices(ctx, ws, choices)
+	if err != nil {
+		return nil, err
+	}
+	unsettled := slice.Reject(choices, func(c *choice) bool { return c.isSettled(p.compared.Plan) })
+	if len(unsettled) == 0 {
+		return p, nil
+	}
+	for _, c := range unsettled {
+		if _, err := c.skipLive(ctx, ws); err != nil {
+			return nil, fmt.Errorf("roll back manifest %s: %w", c.step.Manifest, err)
+		}
+	}
+	return r.planChoices(ctx, ws, choices)
+}
+
+func (r *Rollback) planChoices(ctx context.Context, ws *workspace, choices []*choice) (*revisionPlan, error) {
+	var steps []rollback.Step
+	var destinations []rollback.Destination
+	for _, c := range choices {
+		steps = append(steps, c.step)
+		destinations = append(destinations, c.destination)
+	}
+	if r.series != nil {
+		destinations = r.series.OmitMovedIn(steps, destinations)
+	}
+	return planSteps(ctx, ws, steps, destinations, r.options.Plan)
+}
+
+// startChoice finds the revisions that one manifest may return to.
+func (r *Rollback) startChoice(ctx context.Context, ws *workspace, histories rollback.Histories, name string) (*choice, error) {
+	isOpen := func(manifest string) bool { return !rollback.Timeline(histories[manifest].Revisions).IsRolledBack() }
+	own := r.own
+	switch {
+	case r.current != nil: // a second plan must not choose another revision
+		own.To = r.current.steps[slices.Index(r.manifests, name)].To.Number
+	case r.series != nil:
+		start, err := r.series.FindStart(name)
+		if err != nil {
+			return nil, ws.conn.suggestHistory(name, host.Refuse("%w", err))
+		}
+		own.To = start.Number
+	case !isOpen(name) && slices.ContainsFunc(r.manifests, isOpen): // the rollback only has to finish the others
+		own.To = rollback.Timeline(histories[name].Revisions).Current().RollbackTo
+	}
+	return newChoice(ctx, ws, histories[name], r.options.Plan, own)
+}
+
+// orderStages orders the manifests as an apply does. The tazuna.yaml decides if it has a manifest, and otherwise the
+// last run.
+func (r *Rollback) orderStages() []order.Stage {
+	if len(r.manifests) == 1 {
+		return nil
+	}
+	declared := r.file.File.Dependencies()
+	var stages []order.Stage
+	for _, s := range r.current.steps {
+		after, isDeclared := declared[s.Manifest]
+		if !isDeclared {
+			after = s.From.Settings.DependsOn
+		}
+		stages = append(stages, order.Stage{Manifest: s.Manifest, After: after})
+	}
+	return stages
+}

@@ -1,0 +1,252 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// revisionPlan is the plan that returns manifests from their newest revisions to earlier ones.
+type revisionPlan struct {
+	*restorePlan
+	steps []rollback.Step
+	// destinations has one item for each step.
+	destinations []rollback.Destination
+}
+
+// describeDestination returns a text such as "revision 3", or "revision 3 of api, revision 5 of web".
+func (p *revisionPlan) describeDestination() string {
+	if len(p.steps) == 1 {
+		return p.destinations[0].Name
+	}
+	var names []string
+	for _, s := range p.steps {
+		names = append(names, fmt.Sprintf("revision %d of %s", s.To.Number, s.Manifest))
+	}
+	return wording.List(names, maxRefusals)
+}
+
+// readRecordsToRollBack reads the records, and the key for their hashes.
+func readRecordsToRollBack(
+	ctx context.Context, loader *input.Loader, file *input.Loaded, names []string, o Options,
+) (*workspace, error) {
+	ws, err := openWorkspace(ctx, loader, file, o)
+	if err != nil {
+		return nil, err
+	}
+	ws.conn.readHashKeyAhead(ctx)
+	ws.conn.client.ReadSchemasAhead(ctx)
+	ws.conn.lookup.Reader.ListAhead(ctx)
+	if file.Source.Environment == "" { // otherwise only the records tell the names of the histories
+		ws.conn.earlyHistories = ws.conn.store.WithEarlyHistories(ctx, names)
+	}
+	ws.conn.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
+	for _, name := range names {
+		if err := addRecordToRollBack(ctx, ws, name, o.Plan.FieldManager); err != nil {
+			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
+		}
+	}
+	if err := checkOneEnvironment(ws.conn.targets); err != nil {
+		return nil, err
+	}
+	ws.conn.loaded = file.Source.WithoutFiles()
+
+	key, err := ws.awaitHashKey(ctx)
+	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
+	if err != nil && !isUnavailable {
+		return nil, err
+	}
+	ws.hasher = state.NewHasher(key, err)
+	return ws, nil
+}
+
+func addRecordToRollBack(ctx context.Context, ws *workspace, name, manager string) error {
+	err := ws.findTarget(ctx, ws.conn.lookup.NewRequest(targeting.Undo, name))
+	if host.IsRefused(ctx, err) {
+		return ws.conn.suggestHistory(name, err)
+	}
+	if err != nil {
+		return err
+	}
+	rec := ws.records[name]
+	if err := checkRecordToRollBack(ctx, ws, rec); err != nil {
+		return err
+	}
+	ws.warnAboutDamage(rec)
+	if rec.FieldManager != "" && rec.FieldManager != manager {
+		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+			"the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
+			rec.Manifest, rec.FieldManager))
+	}
+	return nil
+}
+
+func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record) error {
+	if err := ws.conn.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+		return err
+	}
+	if rec.Exists {
+		return ws.conn.lookup.CheckProject(ctx, rec)
+	}
+	if len(rec.Siblings) > 0 {
+		lines := append([]string{records.DescribeMissing(rec)}, ws.conn.lookup.DescribeStrays(rec)...)
+		return errors.New(strings.Join(lines, "\n"))
+	}
+	return fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests%s",
+		ws.conn.client.Context().Context, ws.conn.lookup.SuggestHelm(ctx, rec.Manifest))
+}
+
+// suggestHistory ends an error with the command that lists the revisions.
+func (conn *connection) suggestHistory(manifest string, err error) error {
+	t, hasTarget := conn.targets[manifest]
+	command := t.Command("history")
+	if !hasTarget {
+		command = conn.lookup.NewRequest(targeting.Show, manifest).Describe(state.Header{}).ManifestCommand("history")
+	}
+	return fmt.Errorf("%w\nNext: %s", err, command)
+}
+
+// planSteps plans the way back to one revision of each manifest, with the rules and the settings of these revisions.
+func planSteps(
+	ctx context.Context,
+	ws *workspace,
+	steps []rollback.Step,
+	destinations []rollback.Destination,
+	policy planner.Policy,
+) (*revisionPlan, error) {
+	var remarks plan.Findings
+	config := ws.rules.With(joinRules(steps, &remarks))
+	policy.RecreateRuns = !slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.To.Settings.RecreateRuns })
+	way := wayBack{
+		destination: rollback.Join(destinations),
+		rules:       &config,
+		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: ws.hasher.IsKeyLost},
+		policy:      policy,
+	}
+	for _, s := range steps {
+		rec := ws.records[s.Manifest]
+		namespace := cmp.Or(s.To.Settings.DefaultNamespace, rec.DefaultNamespace)
+		way.manifests = append(way.manifests, planner.Input{Manifest: s.Manifest, Record: rec, DefaultNamespace: namespace})
+		way.keepers = append(way.keepers, &secrethistory.Keeper{Store: ws.openSecretHistory(s.Manifest)})
+	}
+
+	p, err := way.plan(ctx, ws.conn)
+	if err != nil {
+		return nil, err
+	}
+	if p.readErr != nil {
+		return nil, p.readErr
+	}
+	p.compared.Plan.PrependFindings(remarks)
+	return &revisionPlan{restorePlan: p, steps: steps, destinations: destinations}, nil
+}
+
+// joinRules returns the rules of the earlier revisions. Values that the newest ones mask stay masked.
+func joinRules(steps []rollback.Step, remarks *plan.Findings) rules.Config {
+	var config rules.Config
+	seen := sets.New[string]()
+	for _, s := range steps {
+		if !seen.Has(s.To.Settings.Rules) {
+			seen.Insert(s.To.Settings.Rules)
+			config = config.With(parseRules(s.To, remarks))
+		}
+		config = config.With(rules.Config{MaskRules: parseRules(s.From, remarks).MaskRules})
+	}
+	return config
+}
+
+// parseRules returns the rules that the files of a revision had.
+func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
+	if r.Settings.Rules == "" {
+		return rules.Config{}
+	}
+	own, err := rules.Parse([]byte(r.Settings.Rules), fmt.Sprintf("the rules of revision %d", r.Number))
+	if err != nil {
+		remarks.Add(plan.Caution(plan.TypeRollback,
+			"these rules are ignored, so check the diff for fields that belong to the cluster: %v", err))
+		return rules.Config{}
+	}
+	return own
+}
+
+// describe implements describer. The new revision repeats the files, charts and overrides of the restored one.
+func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
+	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
+	to := p.steps[i].To
+	c := p.compared
+	it := c.newIntent(m)
+	it.Marks = history.Marks{Hasher: mask.Hasher{Key: c.ws.hasher.Key}} // the hashes of the revision may be guesses
+	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, HasChanges: to.Uncommitted})
+	it.SetCharts(m.Record, to.Charts, to.Settings.Renderings)
+	it.Revision.RollbackFrom = p.steps[i].From.Number
+	it.Revision.RollbackTo = to.Number
+	it.Revision.FilesDigest = to.FilesDigest
+	it.Revision.Overrides = to.Overrides
+	it.Revision.Leftover = append(it.Revision.Leftover, to.Leftover...)
+	it.Revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
+	it.Revision.Settings.DeleteHooks = to.Settings.DeleteHooks
+	it.Revision.Settings.Rules = to.Settings.Rules
+	it.Revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
+	it.Revision.Settings.FileImages = to.Settings.FileImages
+
+	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
+	in := *c.ws.findInput(m.Name)
+	in.Objects = nil
+	it.Record.CreatedNamespaces = listNamespacesToRecord(in, false)
+	if !c.Plan.Partial(m.Name) {
+		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, c.Plan)
+	}
+	if plan.CountHeld(c.Plan.Leftover) > 0 { // the next rollback then continues this one
+		it.Record.Result = state.ResultPartial
+	}
+	return it
+}
+
+// restoreDeleteHooks returns the deletion hooks for the record after a rollback. The hooks of later
+// releases stay while objects are left over, or if the revision doesn't know its own.
+func restoreDeleteHooks(to history.Revision, rec *state.Record, p *plan.Plan) []state.ReleaseHooks {
+	hooks := append([]state.ReleaseHooks{}, to.Settings.DeleteHooks...)
+	if len(p.Leftover) > 0 || to.Imported != "" {
+		hooks = append(hooks, state.Missing(rec.DeleteHooks, hooks)...)
+	}
+	return hooks
+}
+
+// prove returns an error unless the live objects match the revision. It then records the run as failed.
+func (p *revisionPlan) prove(ctx context.Context, held locks, findRemaining func() ([]rollback.Lost, error)) error {
+	remaining, err := findRemaining()
+	if len(remaining) == 0 {
+		return errors.Join(err, plan.UncheckedError(p.compared.Plan.Leftover))
+	}
+	failed := []error{fmt.Errorf("the cluster doesn't match %s", p.describeDestination())}
+	for _, l := range remaining {
+		failed = append(failed, fmt.Errorf("not rolled back: %s", l))
+	}
+	for _, session := range held {
+		session.SetResult(state.ResultFailed)
+		failed = append(failed, session.Save(ctx, false, state.Metadata{}))
+	}
+	return errors.Join(failed...)
+}

@@ -1,0 +1,207 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// targets has what a run is about, by manifest. Only the functions in this file set them, before the run plans.
+type targets map[string]targeting.Target
+
+// listNamespaces returns the namespace of each manifest's objects that have none.
+func (all targets) listNamespaces() map[string]string {
+	namespaces := map[string]string{}
+	for name, t := range all {
+		namespaces[name] = t.Namespace
+	}
+	return namespaces
+}
+
+// listAssumed returns the selected targets whose environment the user hasn't named.
+func (all targets) listAssumed(selected map[string]bool) []targeting.Target {
+	var assumed []targeting.Target
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if all[name].IsAssumed && selected[name] {
+			assumed = append(assumed, all[name])
+		}
+	}
+	return assumed
+}
+
+// checkAssumed refuses files without -e that don't suit the environment of their record.
+func (all targets) checkAssumed(k *records.Lookup, selected map[string]bool) error {
+	for _, t := range all.listAssumed(selected) {
+		if err := k.CheckAssumed(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasSameRecords reports whether two plans of a run mean the same records.
+func (all targets) hasSameRecords(others targets) bool {
+	return maps.EqualFunc(all, others, func(a, b targeting.Target) bool { return a.Qualifier == b.Qualifier })
+}
+
+// findTarget sets the target and the record of a manifest.
+func (ws *workspace) findTarget(ctx context.Context, q targeting.Request) error {
+	t, rec, err := ws.conn.lookup.Find(ctx, q)
+	if err != nil {
+		return err
+	}
+	return ws.setTarget(t, rec)
+}
+
+func (ws *workspace) setTarget(t targeting.Target, rec *state.Record) error {
+	if rec.BodiesErr != nil { // the guards need the uids and the applied values
+		return fmt.Errorf("read the record of manifest %s: %w", rec.Address(), rec.BodiesErr)
+	}
+	ws.conn.targets[t.Manifest] = t
+	ws.records[t.Manifest] = rec
+	return nil
+}
+
+// correctTargets finds the targets again with the facts of a build, and reports whether one has another record.
+func (f *builtFiles) correctTargets(ctx context.Context) (bool, error) {
+	likely := maps.Clone(f.conn.targets)
+	if err := f.findTargets(ctx); err != nil {
+		return false, err
+	}
+	return !maps.EqualFunc(likely, f.conn.targets, func(a, b targeting.Target) bool { return a.Record == b.Record }), nil
+}
+
+// findTargets sets the targets of all manifests in the file. Before the first build, they are only the likely ones.
+func (f *builtFiles) findTargets(ctx context.Context) error {
+	if !f.conn.loaded.IsRecorded {
+		f.conn.targets[""] = f.conn.lookup.NewRequest(targeting.Build, "").Describe(state.Header{})
+		return nil
+	}
+	var names []string
+	for _, m := range f.conn.loaded.FileManifests() {
+		names = append(names, m.Name)
+	}
+	f.conn.lookup.ReadAhead(ctx, names)
+	findFormer := func(t targeting.Target, missing *state.Record) (*state.Record, error) {
+		return f.findFormerRecord(ctx, t, missing)
+	}
+	for _, name := range names {
+		q := f.conn.lookup.NewRequest(targeting.Build, name)
+		q.Moves = f.changesNamespace
+		q.Built = f.built[name]
+		t, rec, err := f.conn.lookup.FindWithRenames(ctx, q, findFormer)
+		if host.IsRefused(ctx, err) && !f.conn.loaded.Selected[name] { // the run doesn't write it, so any record serves
+			q.Qualifier = new("")
+			q.Built = nil
+			t, rec, err = f.conn.lookup.FindWithRenames(ctx, q, findFormer)
+		}
+		if err != nil {
+			return err
+		}
+		if err := f.ws.setTarget(t, rec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeBuilt returns the facts about a manifest whose objects have no default namespace yet. namespace is
+// that of the build.
+func describeBuilt(r builder.Result, namespace string, kinds builder.Scoper) *targeting.Built {
+	named := sets.New[string]()
+	for _, o := range r.Objects {
+		if o.Namespace() != "" {
+			named.Insert(o.Namespace())
+		} else if isNamespaced, isKnown, _ := kinds.Namespaced(o.Ref().GroupKind(), o.GVK().Version); isNamespaced || !isKnown { // kinds keeps the error
+			named.Insert(cmp.Or(o.Home, r.DefaultNamespace))
+		}
+	}
+	hasOpenRelease := slices.ContainsFunc(r.Releases, func(release builder.Release) bool {
+		return release.Namespace == ""
+	})
+	follows := named.Has("") || (hasOpenRelease && named.Has(namespace))
+	return &targeting.Built{FollowsNamespace: follows, Namespaces: sets.List(named.Delete(""))}
+}
+
+// findFormerRecord implements records.FormerFinder. The run compares with that record and writes it, so a chart is
+// upgraded instead of installed.
+func (f *builtFiles) findFormerRecord(ctx context.Context, t targeting.Target, missing *state.Record) (*state.Record, error) {
+	if f.built[t.Manifest] == nil {
+		return nil, nil
+	}
+	stray, err := findContinuedStray(ctx, f.conn.lookup, t, missing, f.results)
+	if err != nil {
+		return nil, err
+	}
+	if stray != nil {
+		return stray, nil
+	}
+	if f.conn.loaded.Selected[t.Manifest] {
+		f.findRemovedManifests(ctx)
+	}
+	for _, m := range slices.Backward(f.removed) {
+		if m.heir == t.Manifest && m.isRenamed() && f.conn.lookup.CheckGuards(ctx, m.record.Address()) == nil {
+			return m.record, nil
+		}
+	}
+	return nil, nil
+}
+
+// findContinuedStray returns the stray record whose objects the files of an environment build, or nil.
+func findContinuedStray(
+	ctx context.Context, k *records.Lookup, t targeting.Target, missing *state.Record, results []builder.Result,
+) (*state.Record, error) {
+	i := slices.IndexFunc(results, func(r builder.Result) bool { return r.Manifest == t.Manifest })
+	if i < 0 || t.IsInstallation {
+		return nil, nil
+	}
+	return k.Continue(ctx, missing, results[i].Objects)
+}
+
+// findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
+func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) error {
+	ws.conn.lookup.ReadAhead(ctx, names)
+	var results []builder.Result
+	findFormer := func(t targeting.Target, missing *state.Record) (former *state.Record, err error) {
+		if !ws.conn.loaded.File.DescribesProject || len(ws.conn.lookup.FindStrays(missing)) == 0 {
+			return nil, nil
+		}
+		if len(results) == 0 {
+			results, err = buildUnresolved(ctx, ws, t.Namespace)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("find the objects of environment %s: %w", t.Qualifier, err)
+		}
+		return findContinuedStray(ctx, ws.conn.lookup, t, missing, results)
+	}
+	for _, name := range names {
+		t, rec, err := ws.conn.lookup.FindWithRenames(ctx, ws.conn.lookup.NewRequest(targeting.Undo, name), findFormer)
+		if err != nil {
+			return err
+		}
+		if err := ws.setTarget(t, rec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// buildUnresolved builds the files without their secret sources.
+func buildUnresolved(ctx context.Context, ws *workspace, namespace string) ([]builder.Result, error) {
+	built, err := ws.conn.loader.BuildEach(ctx, ws.conn.loaded, input.BuildOptions{Client: ws.conn.client, Unresolved: true})
+	if err != nil {
+		return nil, err
+	}
+	return builder.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.conn.client}, namespace)
+}

@@ -1,0 +1,281 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// maxDeletes limits how often a deletion requires the version that the guards have seen. After
+// that only the uid is required, since some objects change all the time.
+const maxDeletes = 5
+
+// deleteObject deletes one object, permanently or as the first half of a replacement.
+//
+// The request carries the uid and the version that the guards have seen. If the object has changed
+// since, the guards check it again. The other records are checked before each request. These checks
+// protect an object that has a new owner.
+func (a attempt) deleteObject() attemptReport {
+	rep := attemptReport{planned: a.planned, step: a.step}
+	if !a.planned.MappingKnown {
+		rep.done = doneMissing // the cluster doesn't serve the kind, so the object can't exist
+		return rep
+	}
+	if successor, err := a.dryRunSuccessors(); err != nil {
+		return a.reportRefusedSuccessor(rep, successor, err)
+	}
+	version := a.planned.ResourceVersion
+	read := time.Time{}
+	for try := 1; ; try++ {
+		if a.mustKeep(&rep, read) {
+			return rep
+		}
+		deleted, err := a.sendDelete(version)
+		if deleted || a.isMissing(a.work, a.planned, err) {
+			return a.afterDeletion(rep)
+		}
+		if err != nil && !apierrors.IsConflict(err) {
+			return a.classifyDeleteError(rep, err)
+		}
+		live, over := a.checkDeleted(&rep, err == nil)
+		if over || !a.mayDeleteAgain(&rep, live, try) {
+			return rep
+		}
+		version = live.GetResourceVersion()
+		read = a.clock.Now()
+		if try >= maxDeletes {
+			version = ""
+		}
+	}
+}
+
+// mustKeep checks the other records and the users of an object before its deletion. Other records don't prevent a
+// replacement. It fills in rep if the attempt is over.
+func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
+	var kept *prune.Kept
+	var err error
+	if a.planned.Op == plan.OpDelete {
+		kept, err = a.keepIfRecordedElsewhere(read)
+	}
+	if kept == nil && err == nil && a.exec.FindUsers != nil {
+		kept = a.exec.FindUsers(a.requests, a.planned)
+	}
+	switch {
+	case err != nil:
+		rep.done = doneStopped
+	case kept != nil:
+		rep.done = doneKept
+		rep.kept = kept
+	}
+	return err != nil || kept != nil
+}
+
+// sendDelete makes the request. An empty version leaves only the uid as its precondition.
+func (a attempt) sendDelete(version string) (deleted bool, err error) {
+	o := a.planned
+	return a.exec.Client.Remove(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, cluster.DeleteOptions{
+		UID:             o.UID,
+		ResourceVersion: version,
+		Propagation:     a.propagation(),
+	})
+}
+
+// classifyDeleteError classifies the error of a request. A kind that is missing for the moment is
+// tried again later.
+func (a attempt) classifyDeleteError(rep attemptReport, err error) attemptReport {
+	if isUnserved(err) {
+		return a.retryUnserved(rep, err)
+	}
+	return a.reportFailure(rep, err)
+}
+
+// checkDeleted reads the object after a request. accepted says that the server accepted the
+// request. over is true, with rep filled in, unless the object has changed and still exists.
+func (a attempt) checkDeleted(rep *attemptReport, accepted bool) (live *unstructured.Unstructured, over bool) {
+	o := a.planned
+	live, err := a.exec.Client.Get(a.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
+	switch {
+	case a.isMissing(a.work, o, err):
+		*rep = a.afterDeletion(*rep)
+	case isUnserved(err):
+		*rep = a.retryUnserved(*rep, err)
+	case err != nil:
+		*rep = a.reportFailure(*rep, fmt.Errorf("check whether it is deleted: %w", err))
+	case live.GetUID() != o.UID:
+		rep.notes = append(rep.notes, "already deleted; a new object with the same name was not changed")
+		*rep = a.afterDeletion(*rep)
+	case accepted:
+		rep.done = doneDeleting
+		rep.step = stepGone
+		rep.answer = live
+	default:
+		return live, false
+	}
+	return live, true
+}
+
+// mayDeleteAgain asks the guards about an object that has changed since they saw it. It
+// fills in rep if the attempt is over.
+func (a attempt) mayDeleteAgain(rep *attemptReport, live *unstructured.Unstructured, try int) bool {
+	o := a.planned
+	switch {
+	case a.stopping.Load():
+		rep.done = doneStopped
+		return false
+	case try > maxDeletes:
+		rep.done = doneFailed
+		rep.reason = "other users or controllers kept changing the object while it was being deleted"
+		return false
+	case o.Op == plan.OpDelete:
+		c := a.newCandidate(o)
+		c.Live = live.Object
+		rep.done = doneKept
+		rep.kept = a.guards.check(c)
+		return rep.kept == nil
+	case applySetID(live.Object) != applySetID(o.Live):
+		rep.done = doneRefused
+		rep.reason = "changed since the diff: another manifest or another tool has taken over the object"
+		return false
+	default:
+		return true
+	}
+}
+
+// afterDeletion continues after the object was deleted. A replacement then creates the new object.
+func (a attempt) afterDeletion(rep attemptReport) attemptReport {
+	rep.done = doneMissing
+	if a.planned.Op != plan.OpReplace {
+		return rep
+	}
+	a.step = stepCreate
+	rep.step = stepCreate
+	if a.stopping.Load() {
+		rep.done = doneStopped
+		return rep
+	}
+	next := a.write()
+	next.notes = append(rep.notes, next.notes...)
+	return next
+}
+
+// deleteOrphans deletes the Pods that a replaced StatefulSet has left behind and the new one can't use.
+func (a attempt) deleteOrphans() error {
+	if a.step != stepCreate || a.propagation() != metav1.DeletePropagationOrphan {
+		return nil
+	}
+	for _, d := range a.planned.Dependents {
+		m, err := a.exec.Client.Mapping(a.work, d.Ref().GroupKind(), "")
+		if err == nil {
+			_, err = a.exec.Client.Remove(a.requests, m, d.Namespace, d.Name, cluster.DeleteOptions{UID: d.UID})
+		}
+		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) { // a conflict means another uid
+			return fmt.Errorf("delete %s: %w", d.Ref(), err)
+		}
+	}
+	return nil
+}
+
+func (a attempt) propagation() metav1.DeletionPropagation {
+	h := a.planned.Handover
+	if h.StopsFirst() && !h.IsGiver { // the workload then stays until its Pods are gone, also after a kill
+		return metav1.DeletePropagationForeground
+	}
+	if p := a.planned.Strategy.Propagation; p != "" {
+		return p
+	}
+	if readiness.IsUnfinishedJob(a.planned.Ref, a.planned.Live) { // its successor must not run beside its Pods
+		return metav1.DeletePropagationForeground
+	}
+	if p := a.exec.Policy.Propagation; p != "" {
+		return p
+	}
+	return metav1.DeletePropagationBackground
+}
+
+// isMissing reports whether an object doesn't exist, or its kind isn't served any more. A server
+// that is starting, or a proxy, may answer 404 for any kind. The object would then leave the
+// record and stay in the cluster, so discovery has to confirm it.
+func (r *run) isMissing(ctx context.Context, o *plan.Object, err error) bool {
+	switch {
+	case err == nil:
+		return false
+	case isUnserved(err):
+		r.exec.Client.InvalidateDiscovery()
+		_, err = r.exec.Client.Mapping(ctx, o.Ref.GroupKind(), o.Mapping.GVK.Version)
+		return isUnserved(err)
+	default:
+		return apierrors.IsNotFound(err)
+	}
+}
+
+// retryUnserved requests a retry after a 404 for a kind that discovery still lists.
+func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
+	rep.err = err
+	rep.done = doneFailed
+	if a.tries < maxInternalErrors {
+		rep.done = doneTemporary
+	}
+	return rep
+}
+
+// waitDeleted waits until the object is deleted.
+func (r *run) waitDeleted(n *node, rep attemptReport) {
+	n.written = true
+	n.applied = r.clock.Now()
+	n.uid = n.planned.UID
+	r.handOver(n, rep.answer, n.uid, "")
+}
+
+// handleDeleted handles the end of a deletion. A replacement then creates the new object.
+func (r *run) handleDeleted(n *node) {
+	if n.planned.Op == plan.OpReplace {
+		if r.stopping.Load() {
+			n.step = stepCreate
+			r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n)})
+			return
+		}
+		n.step = stepCreate
+		n.retryReason = ""
+		r.enqueue(n)
+		return
+	}
+	n.written = true
+	n.ready = true
+	if n.exchange == nil { // a giver stays in the record while it may be restored
+		r.removeEntry(n)
+	}
+	r.recordFinishedJob(n)
+	r.setOutcome(n, OutcomeDeleted, explanation{})
+}
+
+// handleKept ends a deletion that a guard prevents.
+func (r *run) handleKept(n *node, kept *prune.Kept) {
+	s := r.exec.Sessions[n.planned.Manifest]
+	if s != nil && kept.Forget {
+		s.Removed(n.planned.Key)
+		r.addShared(n.planned, kept)
+	}
+	outcome := OutcomeKept
+	switch {
+	case kept.ReadErr != nil:
+		outcome = OutcomeFailed
+	case kept.Refused:
+		outcome = OutcomeRefused
+	}
+	r.setOutcome(n, outcome, explanation{reason: kept.Reason})
+}
+
+// applySetID returns the ID of the ApplySet that an object belongs to.
+func applySetID(body map[string]any) string {
+	return (&unstructured.Unstructured{Object: body}).GetLabels()[state.PartOfLabel]
+}

@@ -1,0 +1,106 @@
+package apply
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+)
+
+// explainReport explains the outcome of an attempt.
+func (r *run) explainReport(n *node, rep attemptReport) explanation {
+	if rep.reason != "" {
+		return explanation{reason: r.scrub(n.planned, rep.reason), err: rep.err}
+	}
+	return r.explainError(n, "", rep.err)
+}
+
+func (r *run) explainError(n *node, prefix string, err error) explanation {
+	return explanation{reason: prefix + r.describeError(n.planned, err), err: err}
+}
+
+// describeError describes an error about an object, without the object's name and without secret values.
+func (r *run) describeError(o *plan.Object, err error) string {
+	return r.scrub(o, errorText(err)) + apierror.Advice(err, o.Send) + r.nameObstacles(o, err)
+}
+
+// scrub hides the secret values of one object in a text.
+func (r *run) scrub(o *plan.Object, text string) string {
+	return r.masker().ScrubAnswer(text, o.Desired.Body, o.Send, o.Live)
+}
+
+// newLogReader hides the secret values of all objects of the run. Events and logs may contain any
+// of them.
+func (r *run) newLogReader() *podlog.Reader {
+	var bodies []map[string]any
+	for _, o := range r.plan.Objects {
+		bodies = append(bodies, o.Desired.Body, o.Live)
+	}
+	return podlog.NewReader(r.exec.Logs, r.masker().With(bodies...))
+}
+
+func (r *run) masker() mask.Masker {
+	masker := r.plan.Masker()
+	if r.exec.Masker != nil {
+		masker = *r.exec.Masker
+	}
+	masker.Secrets = masker.Secrets.With(r.exec.Hasher.Secrets)
+	return masker
+}
+
+// errorText describes an error with one line for each cause. The server's own message has them in
+// one line and quotes complete values.
+func errorText(err error) string {
+	if err == nil {
+		return ""
+	}
+	if isFieldConflict(err) {
+		return conflictText(serverStatus(err))
+	}
+	status := serverStatus(err)
+	if apierrors.IsInvalid(err) && status.Details != nil && len(status.Details.Causes) > 0 {
+		return invalidText(status.Details.Causes)
+	}
+	var request *cluster.Error
+	if errors.As(err, &request) {
+		return request.Err.Error()
+	}
+	return err.Error()
+}
+
+// conflictText names each field with the manager that owns it.
+func conflictText(status metav1.Status) string {
+	var lines []string
+	for _, c := range status.Details.Causes {
+		if c.Type == metav1.CauseTypeFieldManagerConflict {
+			lines = append(lines, fmt.Sprintf("%s is owned by %s",
+				strings.TrimPrefix(c.Field, "."), parseManager(c.Message)))
+		}
+	}
+	return "conflict: " + strings.Join(lines, "\n")
+}
+
+// parseManager extracts the manager from `conflict with "name" using v1`.
+func parseManager(message string) string {
+	return strings.TrimPrefix(message, "conflict with ")
+}
+
+func invalidText(causes []metav1.StatusCause) string {
+	var lines []string
+	for _, c := range causes {
+		line := apierror.WithoutValue(c.Message)
+		if !apierror.IsWholeObject(c.Field) {
+			line = c.Field + ": " + line
+		}
+		lines = append(lines, apierror.Shorten(line))
+	}
+	return strings.Join(lines, "\n")
+}

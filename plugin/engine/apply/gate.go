@@ -1,0 +1,106 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+)
+
+// Gate is a step that runs between objects, such as a hook. It belongs to the group with the same
+// name. It starts when the objects before that group are done, and the objects after the group wait
+// for it. Its context ends when the run is stopped. report passes on events about an object that
+// the gate works on, so that the run shows its progress. A gate works on one object at a time.
+type Gate func(ctx context.Context, report func(Event)) error
+
+// GateError is a gate that failed. The objects after it were skipped.
+type GateError struct {
+	Name string
+	Err  error
+}
+
+// Error names the gate.
+func (f GateError) Error() string { return fmt.Sprintf("%s: %v", f.Name, f.Err) }
+
+// Unwrap returns the gate's own error.
+func (f GateError) Unwrap() error { return f.Err }
+
+// isGate reports whether a node is a group with a gate.
+func (r *run) isGate(n *node) bool { return n.planned == nil && r.exec.Gates[n.group] != nil }
+
+// countGates counts the gates of the run.
+func (r *run) countGates() {
+	for _, n := range r.nodes {
+		if r.isGate(n) {
+			r.gates++
+		}
+	}
+}
+
+// hasPending reports whether an object, a gate or a confirmation of the run is still open.
+func (r *run) hasPending() bool {
+	return r.open > 0 || r.gates > 0 || r.restoring > 0 || r.confirmation.isActive
+}
+
+// startGate runs a gate outside the loop.
+func (r *run) startGate(n *node) {
+	n.phase = phaseRunning
+	gate := r.exec.Gates[n.group]
+	go func() {
+		err := gate(r.requests, func(e Event) { r.loop.Post(func() { r.relay(n, e) }) })
+		r.loop.Post(func() { r.passGate(n, err) })
+	}()
+}
+
+// relay sends an event of a gate, and remembers the object for the heartbeat.
+func (r *run) relay(n *node, e Event) {
+	switch e.Type {
+	case EventBegan, EventEnded, EventProgress, EventSaved:
+		return // these events describe the gate, not an object
+	case EventStarted, EventApplied, EventWaiting, EventRetrying:
+		n.gated = &e
+	case EventWarning:
+	default:
+		n.gated = nil
+		n.isGateStuck = n.isGateStuck || e.Stuck
+	}
+	r.send(e)
+}
+
+// passGate starts the objects after a gate, or skips them if the gate failed.
+func (r *run) passGate(n *node, err error) {
+	n.phase = phaseSettled
+	n.gated = nil
+	r.gates--
+	if err == nil {
+		r.openEdges(n, order.NeedReady)
+		return
+	}
+	r.failedGates = append(r.failedGates, GateError{Name: n.group, Err: err})
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	n.blocked = &explanation{reason: fmt.Sprintf("%s: %s", n.group, first), err: err}
+	r.send(Event{Type: EventWarning, Reason: n.blocked.reason}) // the error has the details
+	if n.isGateStuck {
+		r.failFast()
+	}
+	r.endEdges(n)
+}
+
+// skipGate handles a gate that can't be reached any more.
+func (r *run) skipGate(n *node) {
+	if r.isGate(n) {
+		r.gates--
+		r.skippedGates = append(r.skippedGates, n.group)
+	}
+}
+
+// leaveGates ends the gates that haven't started when the run is stopped.
+func (r *run) leaveGates() {
+	for _, n := range r.nodes {
+		if r.isGate(n) && n.phase == phaseBlocked {
+			n.phase = phaseSettled
+			r.skipGate(n)
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package apply
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+)
+
+// findFailure names an object that has failed so far, or that can't be written. The result is empty without one.
+func (r *run) findFailure() string {
+	for _, n := range r.nodes {
+		switch {
+		case n.planned == nil || n.planned.IsRemovedFromFiles() || n.planned.Strategy.FailureIgnored:
+		case n.phase == phaseSettled && !n.outcome.isSuccess():
+			return n.name() + " " + describeOutcome(n)
+		case n.phase == phaseExplaining || n.planned.Op == plan.OpError || n.planned.Op.IsRefusal():
+			return n.name() + " can't be applied"
+		}
+	}
+	return ""
+}
+
+// dryRunSuccessors asks the server about the workloads that start after a deletion, and returns the first one that
+// the server refuses. The plan couldn't check a workload that needs new objects, such as a ServiceAccount.
+func (a attempt) dryRunSuccessors() (*plan.Object, error) {
+	if a.planned.Handover.IsGiver { // the server refuses its takers until it is deleted
+		return nil, nil
+	}
+	for _, o := range a.planned.Handover.Successors {
+		if err := a.sendDryRun(a.requests, o); err != nil {
+			return o, err
+		}
+	}
+	return nil, nil
+}
+
+func (a attempt) reportRefusedSuccessor(rep attemptReport, successor *plan.Object, err error) attemptReport {
+	rep = a.reportFailure(rep, err)
+	if rep.done != doneStopped {
+		rep.reason = fmt.Sprintf("not deleted, because %s doesn't pass a dry run: %s",
+			successor.Ref.Brief(), a.describeError(successor, err))
+	}
+	return rep
+}
+
+// isHandingOver reports whether the deletion of a workload has begun, and a successor isn't written yet.
+func (n *node) isHandingOver() bool {
+	if n.planned == nil || !n.planned.Handover.StopsFirst() || n.started.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(n.dependants, func(d dependant) bool {
+		isUnwritten := d.node.planned != nil && d.node.phase != phaseSettled && !d.node.written
+		isDependant := func(o *plan.Object) bool { return o.Ref == d.node.planned.Ref }
+		return isUnwritten && slices.ContainsFunc(n.planned.Handover.Successors, isDependant)
+	})
+}
+
+// adviseOnTraffic names the objects whose traffic still waits for a workload.
+func (r *run) adviseOnTraffic(n *node) {
+	for _, d := range n.dependants {
+		mover := d.node.planned
+		movesTraffic := mover != nil && mover.Handover.MovesTraffic
+		if d.isResolved || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
+			continue
+		}
+		r.advised[mover.Ref.String()] = true
+		r.send(Event{Type: EventWarning, Manifest: mover.Manifest, Reason: fmt.Sprintf(
+			"%s keeps its old target until %s is ready. If the new Pods need that change first, use --wait=false", mover.Ref.Brief(), n.planned.Ref.Brief())})
+	}
+}

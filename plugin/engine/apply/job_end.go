@@ -1,0 +1,53 @@
+package apply
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// noteJobEnd records what a report shows about the end of a Job with a TTL.
+func (r *run) noteJobEnd(n *node, report wait.Report) {
+	if n.step == stepGone || !readiness.HasTTL(n.planned.Desired.Body) {
+		return
+	}
+	switch {
+	case report.Type == wait.Began && n.planned.Ref.GroupKind() == kinds.Job: // a custom Job reports its end in other words
+		n.jobEnd = readiness.JobUnseen
+	case report.Live != nil:
+		n.jobEnd = cmp.Or(readiness.ReadJobEnd(report.Live.Object), n.jobEnd)
+	}
+	if n.entry != nil && n.jobEnd != "" && n.entry.JobEnd != n.jobEnd {
+		n.entry.JobEnd = n.jobEnd
+		r.setEntry(n, n.entry)
+	}
+}
+
+// recordFinishedJob records a Job that has run before, although it doesn't exist.
+func (r *run) recordFinishedJob(n *node) {
+	o := n.planned
+	if !o.Finished {
+		return
+	}
+	old, _ := cmp.Or(r.records[o.Manifest], &state.Record{}).Find(o.Ref)
+	if o.Op == plan.OpDelete || old.Awaited || old.ContentHash != o.ContentHash {
+		r.setEntry(n, r.newEntry(o, nil))
+	}
+}
+
+// findJobEnd returns the end for the entry of a live object. A new Job doesn't inherit the end of an earlier one.
+func findJobEnd(o *plan.Object, live *unstructured.Unstructured) readiness.JobEnd {
+	switch {
+	case !readiness.HasTTL(o.Desired.Body):
+		return ""
+	case o.Finished, live.GetUID() == o.UID:
+		return cmp.Or(readiness.ReadJobEnd(live.Object), o.JobEnd)
+	}
+	return readiness.ReadJobEnd(live.Object)
+}

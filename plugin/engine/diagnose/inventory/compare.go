@@ -1,0 +1,272 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// Comparison compares records with live objects.
+type Comparison struct {
+	Client *cluster.Client
+	Rules  *rules.Config
+	// Hasher has the key for the hashes in the records.
+	Hasher mask.Hasher
+	// ToolVersion is the version of this program.
+	ToolVersion string
+	// ShowAdded doesn't mask the values of fields that were added by hand.
+	ShowAdded bool
+	// Secrets are masked in all objects. It may be nil.
+	Secrets *mask.Secrets
+	// AddedRemedy is report.AddedField.Remedy.
+	AddedRemedy string
+}
+
+// Drift compares one record with the live objects. If some objects can't be compared,
+// it returns an error that lists them, together with the result for the others.
+func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.ManifestDrift, error) {
+	untouched, err := FindUntouched(ctx, c.Client, rec, c.Rules)
+	if err != nil {
+		return facts.ManifestDrift{}, err
+	}
+	rest := rec.Without(untouched)
+	live, err := Live(ctx, c.Client, append(entriesToRead(rest), listUncounted(rec)...), rec)
+	if err != nil {
+		return facts.ManifestDrift{}, err
+	}
+	drift, err := c.DriftFrom(ctx, rest, live)
+	slices.SortStableFunc(drift.Objects, func(a, b facts.DriftedObject) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Resource.String(), b.Resource.String()))
+	})
+	if drift.HashOnly > 0 {
+		note := fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash",
+			wording.Count(drift.HashOnly, "object"))
+		drift.Notes = slices.Concat(rec.Notes, []string{note}, drift.Notes)
+	}
+	scaled := c.FindScaled(ctx, pods.NewReader(c.Client), rec, live)
+	for _, e := range rec.Entries {
+		text := scaled[e.Key]
+		if text != "" {
+			drift.Notes = append(drift.Notes, fmt.Sprintf("%s is %s", e.Key.Ref(), text))
+		}
+	}
+	return drift, err
+}
+
+// DriftFrom compares a record with live objects that the caller has read. Its result isn't sorted.
+func (c Comparison) DriftFrom(
+	ctx context.Context, rec *state.Record, live map[state.Key]Found,
+) (facts.ManifestDrift, error) {
+	desired, hashed := ToDesired(rec, live, c.Hasher)
+	var out facts.ManifestDrift
+	compareErr := c.compareBodies(ctx, rec, desired, live, &out)
+	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
+		return facts.ManifestDrift{}, err
+	}
+	for _, e := range hashed {
+		if e.ContentHash != "" {
+			out.HashOnly++
+		}
+	}
+	return out, compareErr
+}
+
+// entriesToRead returns the entries without a complete last applied object. The plan
+// itself reads the live objects of the other entries, by the label that Helm's objects lack.
+func entriesToRead(rec *state.Record) []state.Entry {
+	var out []state.Entry
+	for _, e := range rec.Entries {
+		if rec.IsOfHelm || HasHashedValues(e) || e.LastApplied() == nil || e.ContentHash == "" {
+			out = append(out, e)
+		}
+	}
+	return out
+}
+
+// HasHashedValues reports whether the record only has hashes for some values of an
+// entry.
+func HasHashedValues(e state.Entry) bool {
+	return e.Key.Ref().GroupKind() == kinds.Secret || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
+}
+
+// compareBodies plans an apply of the last applied objects. An object has drifted if
+// the plan would change it. The error lists objects that couldn't be compared.
+func (c Comparison) compareBodies(
+	ctx context.Context,
+	rec *state.Record,
+	desired []object.Object,
+	live map[state.Key]Found,
+	out *facts.ManifestDrift,
+) error {
+	policy := planner.ManifestPolicy()
+	policy.Rules = c.Rules
+	policy.Refresh = true
+	policy.FieldManager = fieldManager(rec)
+	if rec.IsOfHelm {
+		policy.InspectsHelm = true
+		policy.IgnoreSchema = true // Helm has applied them
+		c.Secrets = addLiveSecrets(c.Secrets, rec, live)
+	}
+	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
+	settings.Live = map[object.Ref]*unstructured.Unstructured{}
+	for _, e := range rec.Entries {
+		settings.Live[e.Key.Ref()] = live[e.Key].Object
+	}
+	current, err := settings.Plan(ctx, []planner.Input{{
+		Manifest:         rec.Manifest,
+		Objects:          desired,
+		Record:           c.asApplied(rec, desired),
+		DefaultNamespace: rec.DefaultNamespace,
+	}})
+	if err != nil {
+		return err
+	}
+	current.Hide(c.Secrets)
+	out.Notes = current.Findings.Notes().Messages()
+	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
+		o := current.Objects[i]
+		added := c.maskAdded(o)
+		out.Added = append(out.Added, added...)
+		status := ClassifyDrift(shown)
+		isRemovedJob := o.Live == nil && o.JobEnd != ""
+		if status == "" || isRemovedJob || o.IsRemovedFromFiles() || o.Op == plan.OpError {
+			continue
+		}
+		entry, _ := rec.Find(o.Ref)
+		found := facts.DriftedObject{
+			Key:        o.Key,
+			Resource:   facts.NewResource(o.Key),
+			Status:     status,
+			StoredHash: entry.ContentHash,
+			Planned:    shown,
+			Added:      added,
+		}
+		found.LiveHash = c.liveHash(entry, o.Live)
+		if isUnrecordedWrite(rec, o) {
+			found.Status = Undecided
+			found.Reason = UnrecordedRun
+			found.Planned = report.Object{}
+		}
+		found.Differences = found.Planned.Differences
+		out.Objects = append(out.Objects, found)
+	}
+	return errors.Join(current.Failed()...)
+}
+
+// addLiveSecrets adds the values that a record's Secrets have now.
+func addLiveSecrets(known *mask.Secrets, rec *state.Record, live map[state.Key]Found) *mask.Secrets {
+	var bodies []map[string]any
+	for _, e := range rec.Entries {
+		if HasHashedValues(e) && live[e.Key].Object != nil {
+			bodies = append(bodies, live[e.Key].Object.Object)
+		}
+	}
+	return mask.Masker{Secrets: known}.With(bodies...).Secrets
+}
+
+// UnrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
+const UnrecordedRun = "a run is underway or was killed"
+
+// isUnrecordedWrite reports whether only a run of this tool has changed or deleted an object.
+func isUnrecordedWrite(rec *state.Record, o *plan.Object) bool {
+	if o.Op == plan.OpCreate {
+		return rec.LastRun.Result == state.ResultRunning
+	}
+	isChange := func(d plan.Difference) bool { return d.Verdict == plan.VerdictChange }
+	return rec.LastRun.MayHideWrites() &&
+		slices.ContainsFunc(o.Differences, isChange) &&
+		!slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
+}
+
+// asApplied returns a copy of the record whose hashes match the desired objects. These have
+// stand-ins for secret values that have drifted, which the plan must not mistake for changed files.
+func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state.Record {
+	bodies := map[object.Ref]map[string]any{}
+	for _, o := range desired {
+		bodies[o.Ref()] = o.Body
+	}
+	out := rec.Without(nil)
+	for i, e := range out.Entries {
+		body := bodies[e.Key.Ref()]
+		if body != nil && HasHashedValues(e) {
+			if hash, err := c.Hasher.Content(body); err == nil { // without the key, no value can be compared
+				out.Entries[i].ContentHash = hash
+			}
+		}
+	}
+	return out
+}
+
+// compareHashes compares the objects for which the record only has a hash.
+func (c Comparison) compareHashes(
+	ctx context.Context,
+	rec *state.Record,
+	entries []state.Entry,
+	live map[state.Key]Found,
+	out *facts.ManifestDrift,
+) error {
+	hashed := c.newHashed(rec)
+	for _, e := range entries {
+		found := live[e.Key]
+		o := facts.DriftedObject{
+			Key:        e.Key,
+			Resource:   facts.NewResource(e.Key),
+			Status:     Undecided,
+			StoredHash: e.ContentHash,
+		}
+		switch {
+		case found.Err != nil:
+			o.Reason = found.Err.Error()
+		case found.Object == nil && e.ContentHash == "":
+			o.Status = Announced
+			o.Reason = "a run planned to create the object, but may not have done so"
+			if !rec.IsOfHelm {
+				o.Reason += "; the next apply creates it or drops it from the record"
+			}
+		case found.Object == nil:
+			o.Status = Gone
+		default:
+			same, reason, err := hashed.IsUnchanged(ctx, found.Mapping, found.Object, e)
+			if same {
+				var list []report.AddedField
+				list, err = c.FindAdded(ctx, rec, e, found)
+				out.Added = append(out.Added, list...)
+			}
+			if err != nil && ctx.Err() != nil {
+				return err
+			}
+			if same && err == nil {
+				continue
+			}
+			o.LiveHash = c.liveHash(e, found.Object.Object)
+			o.Reason = reason
+			if err != nil {
+				o.Reason = err.Error()
+			}
+		}
+		out.Objects = append(out.Objects, o)
+	}
+	return nil
+}
+
+// liveHash returns the hash that the record would have for the live object.
+func (c Comparison) liveHash(e state.Entry, live map[string]any) string {
+	return LiveHash(e, live, c.Hasher, rules.HiddenBy(c.Rules))
+}

@@ -1,0 +1,213 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// need is an object, or one of its keys, that a Pod can't start without.
+type need struct {
+	ref object.Ref
+	key string
+}
+
+// listNeeds omits optional references. It omits pull secrets too, since a Pod starts without them
+// if the node can pull its image.
+func listNeeds(user object.Ref, body map[string]any) []need {
+	var out []need
+	for _, r := range links.Find(user, body) {
+		if r.IsOptional || !isNeed(r.Row) {
+			continue
+		}
+		if len(r.Keys) == 0 {
+			r.Keys = []string{""}
+		}
+		for _, key := range r.Keys {
+			out = append(out, need{r.Target, key})
+		}
+	}
+	return out
+}
+
+func isNeed(r *links.Row) bool { return r.IsContent() || r.Use == links.AsAccount }
+
+func (n need) isMetBy(body map[string]any) bool {
+	return body != nil && (n.key == "" || links.HasKey(body, n.key))
+}
+
+// findMissingReferences checks all needs of the workloads that get new Pods. For other workloads,
+// it checks the keys that the plan removes.
+func findMissingReferences(ctx context.Context, w *world) []finding {
+	w.readNeedsAhead(ctx)
+	var out []finding
+	for _, c := range w.ListChanges() {
+		switch {
+		case c.StartsPods():
+			out = append(out, w.checkNeeds(ctx, c)...)
+		case c.Is(kinds.ConfigMap, kinds.Secret) && c.IsEdit():
+			out = append(out, w.checkRemovedKeys(ctx, c)...)
+		}
+	}
+	return out
+}
+
+// readNeedsAhead sends the requests of checkNeeds together. The view keeps each answer and each error.
+func (w *world) readNeedsAhead(ctx context.Context) {
+	needed := sets.New[object.Ref]()
+	for _, c := range slice.Filter(w.ListChanges(), (*view.Change).StartsPods) {
+		for _, n := range listNeeds(c.Ref, c.After) {
+			if !w.isProvided(n.ref) && w.FindPlanned(n.ref) == nil {
+				needed.Insert(n.ref)
+			}
+		}
+	}
+	_ = cluster.ForEach(needed.UnsortedList(), func(_ int, ref object.Ref) error {
+		_, err := w.FindLive(ctx, ref)
+		return err
+	})
+}
+
+// isProvided reports whether the cluster or a hook creates an object that stays.
+func (w *world) isProvided(ref object.Ref) bool {
+	return kinds.IsInjected(ref) || w.lastingHooks[ref] != nil
+}
+
+// checkNeeds returns one finding for all missing objects and keys of a workload.
+func (w *world) checkNeeds(ctx context.Context, c *view.Change) []finding {
+	var out []finding
+	var missing []string
+	old := sets.New(listNeeds(c.Ref, c.Before)...)
+	seen := sets.New[string]()
+	for _, n := range listNeeds(c.Ref, c.After) {
+		isExpected := func(holder map[string]any) bool {
+			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
+		}
+		text, err := w.describeMissing(ctx, n, isExpected)
+		switch {
+		case err != nil:
+			out = append(out, notChecked(c.Ref, "missing references", err))
+		case text != "" && !seen.Has(text):
+			seen.Insert(text)
+			missing = append(missing, text)
+		}
+	}
+	if len(missing) == 0 {
+		return out
+	}
+	return append(out, describeNeeds(c.Ref, missing).noteIf(kinds.IsIdle(c.After) || c.CountPodsAfter() == 0))
+}
+
+func describeNeeds(user object.Ref, missing []string) finding {
+	return cannotStart(user, "neither the cluster nor the plan has "+wording.List(missing, maxNames))
+}
+
+func (n need) String() string {
+	if n.key == "" {
+		return n.ref.Kind + " " + n.ref.Name
+	}
+	return fmt.Sprintf("the key %s of %s %s", n.key, n.ref.Kind, n.ref.Name)
+}
+
+// describeMissing returns "" if a need is met after the plan, or may be. isExpected gets the object
+// that lacks the key, or nil.
+func (w *world) describeMissing(
+	ctx context.Context, n need, isExpected func(holder map[string]any) bool,
+) (string, error) {
+	if w.isProvided(n.ref) {
+		return "", nil
+	}
+	o := w.FindPlanned(n.ref)
+	c := w.FindChange(n.ref)
+	isOmitted := w.omitted[o]
+	isUnwritten := o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone())
+	if isUnwritten && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
+		return "", nil // the plan shows that it waits for the object, or can't write it
+	}
+	holder, err := w.FindAfter(ctx, n.ref)
+	if c == nil && w.FindKnown(n.ref) != nil && !n.isMetBy(holder) { // a controller may have added the key
+		holder, err = w.FindLive(ctx, n.ref)
+	}
+	switch {
+	case n.isMetBy(holder):
+		return "", nil
+	case isOmitted && n.isMetBy(o.Desired.Body):
+		return n.String() + " (not selected)", nil
+	case (c == nil || !n.isMetBy(c.Before)) && isExpected(holder):
+		return "", nil
+	case holder == nil:
+		return need{ref: n.ref}.String(), err
+	}
+	return n.String(), err
+}
+
+// checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.
+func (w *world) checkRemovedKeys(ctx context.Context, config *view.Change) []finding {
+	isRemoved := func(n need) bool { return n.isMetBy(config.Before) && !n.isMetBy(config.After) }
+	isRemovedKey := func(key string) bool { return isRemoved(need{config.Ref, key}) }
+	if !slices.ContainsFunc(w.changedKeys[config]().UnsortedList(), isRemovedKey) {
+		return nil
+	}
+	var out []finding
+	index, err := w.needs.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
+		return w.indexNeeds(ctx, config.Ref.Namespace)
+	})
+	users := index[config.Ref]
+	if err != nil {
+		out = append(out, notChecked(config.Ref, "Pods that need its removed keys", err))
+	}
+	for _, user := range sortRefs(users) {
+		var missing []string
+		for _, n := range users[user] {
+			if isRemoved(n) {
+				missing = append(missing, n.String())
+			}
+		}
+		if len(missing) > 0 {
+			out = append(out, describeNeeds(user, missing).causedBy(config))
+		}
+	}
+	return out
+}
+
+// indexNeeds returns the needs of the workloads that get no new Pods, by the needed object and the
+// workload. Each need occurs once.
+func (w *world) indexNeeds(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
+	users := map[object.Ref][]need{}
+	pods, err := w.ListSettingUsers(ctx, namespace, view.Active)
+	for _, p := range pods {
+		users[p.Owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.Object)
+	}
+	for _, ref := range w.ListKnownWorkloads(namespace) {
+		users[ref] = listNeeds(ref, w.FindKnown(ref))
+	}
+	index := map[object.Ref]map[object.Ref][]need{}
+	for user, needs := range users {
+		c := w.FindChange(user)
+		if user.Kind == kinds.Job.Kind || (c != nil && (c.After == nil || c.StartsPods())) {
+			continue
+		}
+		seen := sets.New[need]()
+		for _, n := range needs {
+			if index[n.ref] == nil {
+				index[n.ref] = map[object.Ref][]need{}
+			}
+			if !seen.Has(n) {
+				index[n.ref][user] = append(index[n.ref][user], n)
+			}
+			seen.Insert(n)
+		}
+	}
+	return index, err
+}

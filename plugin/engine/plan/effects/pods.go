@@ -1,0 +1,110 @@
+package effects
+
+import (
+	"context"
+	"maps"
+
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// isRollingOut reports whether a live workload still has Pods of an earlier template.
+func isRollingOut(c *view.Change) bool {
+	field := "updatedReplicas"
+	if c.Is(kinds.DaemonSet) {
+		field = "updatedNumberScheduled"
+	}
+	return c.UID != "" &&
+		kinds.FindWorkload(c.Ref.GroupKind()).RollsOut &&
+		view.ReadInt(c.Before, 0, "status", field) < c.CountPodsBefore()
+}
+
+// readRollout returns the numbers of additional and of unavailable Pods that a rollout allows.
+func readRollout(c *view.Change) (surge, unavailable int) {
+	total := c.CountPodsAfter()
+	method := "rollingUpdate"
+	if c.Is(kinds.Rollout) {
+		method = "canary"
+	}
+	read := func(strategy, field string, fallback intstr.IntOrString, roundUp bool) int {
+		switch v := object.Field(c.After, "spec", strategy, method, field).(type) {
+		case string:
+			fallback = intstr.FromString(v)
+		case int64:
+			return int(v)
+		}
+		n, _ := intstr.GetScaledValueFromIntOrPercent(&fallback, total, roundUp) // the server refuses invalid values
+		return n
+	}
+	quarter := intstr.FromString("25%")
+	switch {
+	case c.DeletesPods() || isRecreated(c):
+		return 0, total
+	case keepsAllOldPods(c):
+		return total, 0
+	case c.Is(kinds.Deployment, kinds.Rollout):
+		surge = read("strategy", "maxSurge", quarter, true)
+		unavailable = read("strategy", "maxUnavailable", quarter, false)
+	case c.Is(kinds.DaemonSet):
+		surge = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true)
+		unavailable = read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
+	}
+	if surge == 0 {
+		unavailable = max(unavailable, 1)
+	}
+	return surge, unavailable
+}
+
+// keepsAllOldPods reports whether a Rollout runs two complete sets of Pods before it stops the old one.
+func keepsAllOldPods(c *view.Change) bool {
+	strategy := fields.MapAt(c.After, "spec", "strategy")
+	canary := fields.MapAt(strategy, "canary")
+	return strategy["blueGreen"] != nil || (canary["trafficRouting"] != nil && canary["dynamicStableScale"] != true)
+}
+
+func isRecreated(c *view.Change) bool {
+	return fields.TextAt(c.After, "spec", "strategy", "type") == "Recreate"
+}
+
+// resident is a workload that exists before and after the plan, also outside the files.
+type resident struct {
+	// before and after are its Pod templates. A live Pod stands in for an unknown template.
+	before, after map[string]any
+	// admitted is after with the changes of webhooks, if a live Pod shows them.
+	admitted map[string]any
+}
+
+// listResidents returns the workloads of a namespace that will need new Pods at some time. With an error,
+// it returns those of the plan.
+func (w *world) listResidents(ctx context.Context, namespace string) (map[object.Ref]resident, error) {
+	all := map[object.Ref]resident{}
+	pods, err := w.ListPods(ctx, namespace, view.Active)
+	for _, p := range pods {
+		all[p.Owner] = resident{p.Object, p.Object, p.Object}
+	}
+	for _, ref := range w.ListKnownWorkloads(namespace) {
+		body := w.FindKnown(ref)
+		c := w.FindChange(ref)
+		if c != nil {
+			body = c.After
+		}
+		r := resident{kinds.Template(ref, w.FindKnown(ref)), kinds.Template(ref, body), all[ref].admitted}
+		if r.admitted == nil || (c != nil && c.ChangesTemplate()) {
+			r.admitted = r.after
+		}
+		all[ref] = r
+		if body == nil || kinds.IsIdle(body) {
+			delete(all, ref)
+		}
+	}
+	maps.DeleteFunc(all, func(ref object.Ref, _ resident) bool { return startsOnce(ref) })
+	return all, err
+}
+
+func startsOnce(ref object.Ref) bool {
+	return ref.GroupKind() == kinds.Pod || ref.GroupKind() == kinds.Job
+}

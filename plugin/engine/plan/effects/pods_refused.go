@@ -1,0 +1,170 @@
+package effects
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	podsecurity "k8s.io/pod-security-admission/api"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+const (
+	refusedPods  = "refused Pods"
+	enforceLabel = "pod-security.kubernetes.io/enforce"
+)
+
+// findRefusedPods reports existing workloads whose new Pods admission or a quota will refuse.
+func findRefusedPods(ctx context.Context, w *world) []finding {
+	if w.cluster == nil {
+		return nil
+	}
+	starting := slice.Filter(w.ListChanges(), func(c *view.Change) bool {
+		return c.IsEdit() && c.StartsPods() && !c.Is(kinds.Pod) && c.CountPodsAfter() > 0
+	})
+	results := cluster.Map(starting, func(c *view.Change) []finding { return w.checkNewPods(ctx, c) })
+	return slices.Concat(results...)
+}
+
+// checkNewPods asks admission and reads the quotas at the same time. It reports one reason.
+func (w *world) checkNewPods(ctx context.Context, c *view.Change) []finding {
+	if !c.ChangesTemplate() {
+		return w.checkQuotas(ctx, c)
+	}
+	type check func(context.Context, *view.Change) []finding
+	results := cluster.Map([]check{w.checkAdmission, w.checkQuotas}, func(run check) []finding { return run(ctx, c) })
+	admission := results[0]
+	quotas := results[1]
+	switch {
+	case slices.ContainsFunc(admission, isWarning):
+	case len(admission) == 0, slices.ContainsFunc(quotas, isWarning): // one "not checked" is enough
+		return append(admission, quotas...)
+	}
+	return admission
+}
+
+func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
+
+// checkAdmission sends one Pod of the new template as a dry run.
+func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
+	m, err := w.cluster.Mapping(ctx, kinds.Pod, "v1")
+	if err == nil {
+		_, err = w.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
+	}
+	text := ""
+	if err != nil {
+		text = apierror.Message(err)
+	}
+	judge, isStale := w.findJudge(c, text)
+	account := fields.TextAt(kinds.PodSpec(c.Ref, c.After), "serviceAccountName")
+	switch {
+	case isStale:
+		return []finding{cannotJudge(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
+	case judge != "", apierrors.IsInvalid(err):
+		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
+	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
+		return nil
+	case lacksAccount(text) && w.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
+		err = errors.New("its ServiceAccount doesn't exist yet")
+	case lacksAccount(text) && w.lastingHooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
+		return nil // a missing reference
+	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
+		return []finding{notChecked(c.Ref, refusedPods, err)}
+	}
+	return []finding{cannotJudge(c.Ref, refusedPods, err)}
+}
+
+// findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
+// a policy, so that the answer may be different afterwards.
+func (w *world) findJudge(c *view.Change, answer string) (judge string, isStale bool) {
+	namespace := c.Ref.Namespace
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
+	}
+	changes := func(kind schema.GroupKind) bool {
+		return len(w.ListChangesOf(kind, namespace)) > 0
+	}
+	home := w.FindChange(newRef(kinds.Namespace, "", namespace))
+	mayRelax := home != nil &&
+		podsecurity.CompareLevels(readLevel(home.After).Level, readLevel(home.Before).Level) <= 0 &&
+		home.DiffersAt("metadata", "labels", enforceLabel)
+	switch {
+	case has("violates PodSecurity"):
+		return "the Pod Security level of its namespace", mayRelax
+	case has("denied the request", "denied request"):
+		return "an admission policy", w.changesPolicy || (home != nil && home.DiffersAt("metadata", "labels"))
+	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
+		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.After), func(l links.Link) bool {
+			return l.Use == links.AsClass && (w.Creates(l.Target) || w.lastingHooks[l.Target] != nil)
+		})
+	case has(" per Container is ", " per Pod is ", "must specify"):
+		return "a LimitRange or ResourceQuota", changes(kinds.LimitRange) || changes(kinds.ResourceQuota)
+	}
+	return "", false
+}
+
+func isPolicy(ref object.Ref) bool {
+	return ref.Group == "admissionregistration.k8s.io" || strings.HasSuffix(ref.Group, "kyverno.io") ||
+		strings.HasSuffix(ref.Group, "gatekeeper.sh") || strings.HasSuffix(ref.Group, "kubewarden.io")
+}
+
+// maxProbePrefix leaves room for a suffix in the 63 bytes of a host name.
+const maxProbePrefix = 48
+
+// newProbe returns a Pod as the controller of a workload would create it. It has an owner, since
+// policies often refuse bare Pods.
+func newProbe(c *view.Change) map[string]any {
+	template := kinds.Template(c.Ref, c.After)
+	meta := fields.Copy(fields.MapAt(template, "metadata"))
+	spec := fields.Copy(fields.MapAt(template, "spec"))
+	owner := map[string]any{
+		"apiVersion": c.Key.APIVersion(),
+		"kind":       c.Ref.Kind,
+		"name":       c.Ref.Name,
+		"uid":        string(c.UID),
+		"controller": true,
+	}
+	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
+	if !child.Empty() {
+		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
+	}
+	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
+	meta["namespace"] = c.Ref.Namespace
+	meta["ownerReferences"] = []any{owner}
+	var volumes []any
+	fromTemplates := map[string]bool{}
+	for _, s := range listStorage(c.Ref, c.After) {
+		if s.template != nil && s.claims != nil {
+			fromTemplates[s.name] = true
+			volumes = append(volumes, map[string]any{
+				"name":                  s.name,
+				"persistentVolumeClaim": map[string]any{"claimName": s.claims[0]},
+			})
+		}
+	}
+	for _, volume := range fields.MapsAt(spec, "volumes") {
+		if !fromTemplates[fields.TextAt(volume, "name")] {
+			volumes = append(volumes, volume)
+		}
+	}
+	if volumes != nil {
+		spec["volumes"] = volumes
+	}
+	return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
+}
+
+func lacksAccount(refusal string) bool {
+	return strings.Contains(refusal, "error looking up service account")
+}

@@ -1,0 +1,161 @@
+package effects
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+const (
+	reloaderDomain = "reloader.stakater.com/"
+	waveAnnotation = "wave.pusher.com/update-on-config-change"
+)
+
+func isConfigEdit(o *plan.Object) bool {
+	isConfig := o.Ref.GroupKind() == kinds.ConfigMap || o.Ref.GroupKind() == kinds.Secret
+	return isConfig && (o.Op == plan.OpUpdate || o.Op == plan.OpReplace)
+}
+
+// findReloads announces the restarts, unless the plan restarts the workload itself.
+func findReloads(ctx context.Context, w *world) (out []finding) {
+	found := w.listReloads(ctx)
+	for _, ref := range sortRefs(found) {
+		if w.FindChange(ref).EndsAllPods() {
+			continue
+		}
+		configs := found[ref]
+		var names []string
+		for _, c := range configs {
+			names = append(names, c.Ref.Kind+" "+c.Ref.Name)
+		}
+		out = append(out, inform(ref, "restarts its Pods: a reloader watches %s", wording.List(names, maxNames)).causedBy(configs...))
+	}
+	return out
+}
+
+func (w *world) changesSettings(c *view.Change) bool {
+	return isConfigEdit(c.Object) && len(w.changedKeys[c]()) > 0
+}
+
+// listReloads returns the changes for which each workload asks Stakater's Reloader or Wave for a restart.
+func (w *world) listReloads(ctx context.Context) map[object.Ref][]*view.Change {
+	found := map[object.Ref][]*view.Change{}
+	_, groups := w.groupByNamespace(w.changesSettings)
+	for namespace, configs := range groups {
+		for ref, used := range w.listConfigUsers(ctx, namespace, configs) {
+			isUsed := func(c *view.Change) bool { return used.Has(c.Ref) }
+			if w.FindPlanned(ref) == nil && !slices.ContainsFunc(configs, isUsed) {
+				continue
+			}
+			body, err := w.FindAfter(ctx, ref)
+			if err != nil || !canRollOut(body) { // runCheck reports a failed read
+				continue
+			}
+			annotations := w.readReloader(ref, body)
+			if len(annotations) == 0 {
+				continue
+			}
+			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.watches(c, isUsed(c)) })
+			if len(watched) > 0 {
+				found[ref] = watched
+			}
+		}
+	}
+	return found
+}
+
+// listConfigUsers returns the ConfigMaps and Secrets that each workload with rollouts reads. If the Pods can't be
+// listed, it only has the workloads of the plan, and the view has a gap. It may lack workloads that the changes
+// can't affect.
+func (w *world) listConfigUsers(ctx context.Context, namespace string, changes []*view.Change) map[object.Ref]sets.Set[object.Ref] {
+	users := map[object.Ref]sets.Set[object.Ref]{}
+	add := func(workload, holder object.Ref, body map[string]any) {
+		if kinds.FindWorkload(workload.GroupKind()).RollsOut {
+			users[workload] = sets.New(links.ListTargets(holder, body, isSetting)...).Union(users[workload])
+		}
+	}
+	for _, ref := range w.ListKnownWorkloads(namespace) {
+		add(ref, ref, w.FindKnown(ref))
+	}
+	listPods := w.ListSettingUsers
+	if slices.ContainsFunc(changes, func(c *view.Change) bool { return mayProduceSettings(c.Object) }) {
+		listPods = w.ListPods // the names of those settings are unknown
+	}
+	running, err := listPods(ctx, namespace, view.Active)
+	if err != nil {
+		return users
+	}
+	for _, pod := range running {
+		add(pod.Owner, pod.Ref, pod.Object)
+	}
+	return users
+}
+
+func isSetting(l links.Link) bool {
+	return l.IsContent() && l.Target.GroupKind() != kinds.PersistentVolumeClaim
+}
+
+func canRollOut(workload map[string]any) bool {
+	return workload != nil && !kinds.IsIdle(workload) && plan.FollowsTemplate(workload)
+}
+
+// reloader has the annotations for Reloader and Wave.
+type reloader map[string]any
+
+// readReloader reads a workload and its Pod template, or a Pod.
+func (w *world) readReloader(ref object.Ref, body map[string]any) reloader {
+	sources := []map[string]any{kinds.Template(ref, body), body}
+	planned := w.FindPlanned(ref)
+	if planned != nil && w.FindChange(ref) == nil { // body may come from the files
+		sources = append(sources, planned.Live)
+	}
+	found := reloader{}
+	for _, source := range sources {
+		for key, value := range fields.MapAt(source, "metadata", "annotations") {
+			if key == waveAnnotation || strings.Contains(key, reloaderDomain) {
+				found[key] = value
+			}
+		}
+	}
+	return found
+}
+
+// watches reports whether a change restarts the workload. isUsed says that its Pods read the changed object.
+func (r reloader) watches(config *view.Change, isUsed bool) bool {
+	kind := strings.ToLower(config.Ref.Kind)
+	marks := fields.MapAt(config.After, "metadata", "annotations")
+	switch {
+	case r[waveAnnotation] == "true" && isUsed:
+		return true
+	case marks[reloaderDomain+"ignore"] == "true", r.hasName(kind+"s.exclude."+reloaderDomain+"reload", config):
+		return false
+	case r.hasName(kind+"."+reloaderDomain+"reload", config):
+		return true
+	}
+	isAutomatic := r[reloaderDomain+"auto"] == "true" || r[kind+"."+reloaderDomain+"auto"] == "true"
+	isMatch := r[reloaderDomain+"search"] == "true" && marks[reloaderDomain+"match"] == "true"
+	return isUsed && (isAutomatic || isMatch)
+}
+
+// hasName reports whether one of the patterns in an annotation matches the name of an object.
+func (r reloader) hasName(key string, config *view.Change) bool {
+	return slices.ContainsFunc(splitList(fields.TextAt(r, key)), func(pattern string) bool {
+		if regexp.QuoteMeta(pattern) == pattern {
+			return pattern == config.Ref.Name
+		}
+		matches, err := regexp.MatchString("^(?:"+pattern+")$", config.Ref.Name)
+		return err == nil && matches
+	})
+}

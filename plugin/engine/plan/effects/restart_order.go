@@ -1,0 +1,97 @@
+package effects
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// findEarlyStops reports the workloads that are deleted before their successors start.
+func findEarlyStops(_ context.Context, w *world) []finding {
+	isRival := func(c *view.Change) bool { return !c.Handover.IsGiver }
+	return w.reportEarlyDeletions(isRival, "stops before %s starts: %s")
+}
+
+// findDeletedGivers reports the objects that are deleted before others take their hosts or node ports.
+func findDeletedGivers(_ context.Context, w *world) []finding {
+	isDeletedGiver := func(c *view.Change) bool {
+		isScaler := c.Is(links.ListScalers()...) // its Pods keep serving
+		return c.Handover.IsGiver && c.Op == plan.OpDelete && !isScaler
+	}
+	return w.reportEarlyDeletions(isDeletedGiver, "is deleted before %s is written: %s")
+}
+
+// reportEarlyDeletions gives the format the successors and the reason.
+func (w *world) reportEarlyDeletions(isSelected func(*view.Change) bool, format string) (out []finding) {
+	for _, c := range slice.Filter(w.ListChanges(), isSelected) {
+		var causes []*view.Change
+		var names []plan.EffectObject
+		for _, o := range c.Handover.Successors {
+			successor := w.FindChange(o.Ref)
+			if successor != nil {
+				causes = append(causes, successor)
+				names = append(names, plan.EffectObject(o.Ref))
+			}
+		}
+		if len(causes) > 0 {
+			out = append(out, warn(c.Ref, format, wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
+		}
+	}
+	return out
+}
+
+// stopsAllPodsFirst reports whether a rollout may stop all old Pods before a new one is ready.
+func stopsAllPodsFirst(c *view.Change) bool {
+	_, unavailable := readRollout(c)
+	return unavailable >= c.CountPodsAfter()
+}
+
+// withOldStrategy returns the change of a workload that keeps the strategy of its rollouts.
+func withOldStrategy(c *view.Change) *view.Change {
+	spec := fields.Copy(fields.MapAt(c.After, "spec"))
+	for _, key := range []string{"strategy", "updateStrategy"} {
+		spec[key] = object.Field(c.Before, "spec", key)
+	}
+	return &view.Change{Object: c.Object, Before: c.Before, After: map[string]any{"spec": spec}}
+}
+
+// findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node.
+func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
+	for _, c := range w.ListChanges() {
+		if !c.Is(kinds.Deployment) || !c.IsEdit() || !c.RestartsPods() || c.CountPodsBefore() == 0 || stopsAllPodsFirst(c) {
+			continue
+		}
+		name, mode := w.findKeptClaim(ctx, c)
+		if name != "" {
+			f := warn(c.Ref, "may wait for its own PVC %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
+				name, mode)
+			out = append(out, f.noteIf(!stopsAllPodsFirst(withOldStrategy(c))))
+		}
+	}
+	return out
+}
+
+// findKeptClaim returns a claim for one node or one Pod that the old and the new Pods of a workload use. An
+// unreadable claim doesn't count, so that --fail-on restart needs no further right.
+func (w *world) findKeptClaim(ctx context.Context, c *view.Change) (name, mode string) {
+	before := kinds.ListClaimUses(c.Ref, c.Before)
+	for _, use := range kinds.ListClaimUses(c.Ref, c.After) {
+		if !slices.ContainsFunc(before, func(old kinds.ClaimUse) bool { return old.Name == use.Name }) {
+			continue
+		}
+		claim, err := w.FindAfter(ctx, newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, use.Name))
+		mode := kinds.FindExclusiveMode(claim)
+		if err == nil && mode != "" {
+			return use.Name, mode
+		}
+	}
+	return "", ""
+}

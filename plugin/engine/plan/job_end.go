@@ -1,0 +1,32 @@
+package plan
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// UnseenJobReason and UnseenJobAdvice describe a removed Job with the end readiness.JobUnseen.
+const (
+	UnseenJobReason = "not checked: the Job was deleted before a run saw whether it succeeded"
+	UnseenJobAdvice = "to run it again, change it in the files, for example add an annotation"
+)
+
+// JudgeRemovedJob returns the end of the Job of an entry, if its TTL has removed it. Otherwise the result is empty.
+// applied is the content of the entry, and live is nil for a missing object.
+func JudgeRemovedJob(e state.Entry, applied map[string]any, live *unstructured.Unstructured) readiness.JobEnd {
+	switch {
+	case e.ContentHash == "" || !readiness.HasTTL(applied):
+		return ""
+	case live != nil && live.GetDeletionTimestamp() != nil:
+		return readiness.ReadJobEnd(live.Object) // Kubernetes deletes its Pods first
+	case live != nil:
+		return ""
+	case e.JobEnd != "":
+		return e.JobEnd
+	case e.Awaited: // an older version has stored the entry
+		return readiness.JobUnseen
+	}
+	return readiness.JobCompleted // no run has waited for it, and it must not run twice
+}

@@ -1,0 +1,47 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// refuseOtherRelease keeps a chart from changing the values of another Helm release that still exists.
+func refuseOtherRelease(ctx context.Context, s *subject) error {
+	key := helm.FindRelease(s.Live)
+	isOfOtherRelease := s.hasCharts && key != (helm.Key{}) && !s.run.ownReleases[key]
+	if !isOfOtherRelease || s.planner.Policy.AdoptApplied || s.entry.ContentHash != "" || !s.changesValues() {
+		return nil
+	}
+	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
+	if body != nil || err != nil { // an unreadable release may exist
+		s.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt",
+			key.Name, key.Namespace))
+	}
+	return nil
+}
+
+// markOverwritten marks an object of others whose values a chart changes. Helm refuses such a run.
+func markOverwritten(_ context.Context, s *subject) error {
+	if !s.hasCharts || !s.Untracked || s.planner.AdoptApplied || !s.changesValues() {
+		return nil
+	}
+	label := applySetLabel(s.Live)
+	hasOutlived := label == s.label || (label != "" && kinds.IsDefinition(s.Ref))
+	wasHook := object.Object{Body: s.Live}.Annotation(helm.HookAnnotation) != ""
+	s.OverwritesForeign = !hasOutlived && !wasHook && !s.run.ownReleases[helm.FindRelease(s.Live)]
+	return nil
+}
+
+// changesValues reports whether the write changes more than the owners of fields and the marks of tools.
+func (s *subject) changesValues() bool {
+	return s.Op.Writes() && slices.ContainsFunc(s.Differences, func(d plan.Difference) bool {
+		return d.Verdict != plan.VerdictRelease && !strings.HasSuffix(d.Path, helm.ManagedByLabel)
+	})
+}

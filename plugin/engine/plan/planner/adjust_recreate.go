@@ -1,0 +1,66 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// recreateBlocked replaces a blocked object if the user allows that.
+func recreateBlocked(ctx context.Context, s *subject) error {
+	if s.Op != plan.OpBlocked {
+		return nil
+	}
+	if !mayReplace(s.Object, s.planner.Policy) {
+		switch {
+		case s.comparison.isBlockedByAdded:
+			s.Remedy = plan.RemoveAdded
+		case !plan.HoldsData(s.Ref.GroupKind()):
+			s.Remedy = plan.Recreate
+		}
+		return nil
+	}
+	refusal := tryReplace(ctx, s)
+	if refusal != "" {
+		s.Reason += "; not replaced, because the server also refuses the new object: " + refusal
+	}
+	return nil
+}
+
+// tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
+// object. Otherwise tryReplace changes nothing and returns the server's reason.
+func tryReplace(ctx context.Context, s *subject) (refusal string) {
+	asNew := s.comparison.sendAsNew
+	if asNew != nil {
+		s.Send = asNew // admission would rewrite its own values again
+	}
+	if _, err := dryRunAsNew(ctx, s); err != nil {
+		return cmp.Or(describeRefusal(s, err), "no reason")
+	}
+	s.SetOp(plan.OpReplace, s.Reason)
+	s.Diff.After = s.comparison.desired
+	s.Status = s.comparison.status
+	return ""
+}
+
+func mayReplace(o *plan.Object, p Policy) bool {
+	if o.Desired.Annotation(plan.RecreateAnnotation) == "true" || p.Replaceable.Has(o.Ref) {
+		return true
+	}
+	if o.Strategy.Authoritative || o.Strategy.Update == rules.UpdateReplace || o.Strategy.Update == rules.AlwaysReplace {
+		return true
+	}
+	gk := o.Ref.GroupKind()
+	return (p.Recreate && !plan.HoldsData(gk)) || (p.RecreateRuns && runsOnce(gk))
+}
+
+// runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
+// run its new version.
+func runsOnce(gk schema.GroupKind) bool {
+	return gk == kinds.Job || gk == kinds.Pod
+}

@@ -1,0 +1,30 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+)
+
+// checkUnknownRecord guards an object whose label names a record that the run can't see, such as one in
+// another namespace.
+func checkUnknownRecord(_ context.Context, s *subject) error {
+	const text = "its label names a record that this run can't find"
+	label := applySetLabel(s.Live)
+	writesUnrecorded := s.Untracked && s.Op.Writes()
+	hasLabels := label != "" && s.label != ""
+	switch {
+	case !writesUnrecorded || !hasLabels || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
+	case s.record.Home != "" && !s.planner.AdoptApplied:
+		advice := "use --adopt to take the object over in spite of that record and its lock"
+		if s.planner.NewMoveCommand != nil {
+			advice = fmt.Sprintf("let an administrator move that record with `%s`, or %s", s.planner.NewMoveCommand(s.Manifest), advice)
+		}
+		s.RefuseUnless(plan.Adopt, text+": "+advice)
+	default:
+		s.caution(plan.TypeOwnership, text+", so another team may still deploy it")
+	}
+	return nil
+}

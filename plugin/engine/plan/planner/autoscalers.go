@@ -1,0 +1,34 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
+
+// findScaled lists the targets of the autoscalers in the input.
+func findScaled(inputs []Input) map[object.Ref]bool {
+	out := map[object.Ref]bool{}
+	for _, in := range inputs {
+		for _, o := range in.Objects {
+			if target, scales := links.FindScaled(o.Ref(), o.Body); scales {
+				out[target] = true
+			}
+		}
+	}
+	return out
+}
+
+// checkAutoscalerRead returns the error of a failed list of autoscalers. A missing right only leaves a note.
+func checkAutoscalerRead(s *subject, err error) error {
+	if cluster.IsFailedRead(err) {
+		return fmt.Errorf("find its autoscaler: %w", err)
+	}
+	if err != nil {
+		s.noteUnchecked("which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
+			s.planner.Actor.DescribeDenial("list them"))
+	}
+	return nil
+}

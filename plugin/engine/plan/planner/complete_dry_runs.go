@@ -1,0 +1,86 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/admission"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// A dry run sees the cluster from before the run. If its refusal may depend on other objects of the run, the object
+// is planned again without it, and waits for those objects.
+
+// deferDryRuns lifts the refusals that the run itself may resolve.
+func deferDryRuns(ctx context.Context, d *draft) error {
+	if err := findGivers(ctx, d); err != nil {
+		return err
+	}
+	// An object only counts as a cause after its own refusal is lifted. So the waits have no cycle.
+	for again := true; again; {
+		again = false
+		for _, s := range d.subjects {
+			if s.refusalErr == nil || s.whyDeferred != "" || s.Op == plan.OpReplace {
+				continue
+			}
+			waits := findWaitsAfterRefusal(ctx, d, s)
+			if len(waits) == 0 {
+				continue
+			}
+			if err := deferDryRun(ctx, s, d.live[s.Ref], waits); err != nil {
+				return err
+			}
+			again = true
+		}
+	}
+	return nil
+}
+
+func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []plan.Wait) {
+	if len(s.givers) > 0 {
+		return listWaitsForGivers(s)
+	}
+	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
+	causes, err := refusal.FindCauses(ctx, d.plan.Objects, d.pods)
+	if err != nil && len(causes) == 0 {
+		s.noteUnchecked("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error()))
+	}
+	for _, cause := range causes {
+		wait := plan.Wait{For: cause.Ref, Until: plan.UntilWritten, Purpose: plan.ForAdmission}
+		if kinds.IsWorkload(cause.Ref) && cause.Ref.GroupKind() != kinds.Pod { // it serves a webhook
+			wait.Until = plan.UntilReady
+		}
+		waits = append(waits, wait)
+	}
+	return waits
+}
+
+// maxCausesNamed limits the objects in the reason for a deferred dry run.
+const maxCausesNamed = 3
+
+func explainDeferral(s *subject, waits []plan.Wait) string {
+	var names []string
+	for _, w := range waits {
+		names = append(names, w.For.Brief())
+	}
+	return fmt.Sprintf("the server refuses it for now, but this run first changes %s: %s",
+		wording.List(names, maxCausesNamed), quoteServer(s, apierror.Message(s.refusalErr)))
+}
+
+func deferDryRun(ctx context.Context, s *subject, live *unstructured.Unstructured, waits []plan.Wait) error {
+	s.whyDeferred = explainDeferral(s, waits)
+	s.refusalErr = nil
+	*s.Object = *s.unplanned
+	if err := planObject(ctx, s, live); err != nil {
+		return err
+	}
+	if s.Op.Writes() {
+		s.Handover.Waits = waits
+	}
+	return nil
+}

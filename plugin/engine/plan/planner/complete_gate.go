@@ -1,0 +1,50 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// checkDeletions passes all deletions and replacements through the gate of package deletion.
+func checkDeletions(ctx context.Context, d *draft) {
+	d.planner.NewGate(d.pods, d.inputs).Check(ctx, d.plan)
+}
+
+// NewGate returns the gate for the deletions of a run.
+func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
+	gate := deletion.Gate{
+		Cluster:          p.Cluster,
+		Pods:             live,
+		Policy:           p.Policy.Policy,
+		FieldManager:     p.FieldManager,
+		Stages:           p.Stages,
+		PreviewClaims:    p.PreviewClaims,
+		NewForgetCommand: p.NewForgetCommand,
+		IsByHand:         p.Rules.IsByHand,
+	}
+	for _, in := range inputs {
+		gate.Desired = append(gate.Desired, in.Objects...)
+		gate.Hooks = append(gate.Hooks, in.Hooks...)
+		created := in.ListCreatedNamespaces()
+		if p.isPreviewRecord(in.Record) { // older versions store no mark
+			created = state.MarkPreview(created)
+		}
+		gate.Created = append(gate.Created, created...)
+	}
+	gate.FindHolder = func(ctx context.Context, ref object.Ref) (string, error) {
+		if p.Claims == nil {
+			return "", nil
+		}
+		claim, err := p.Claims.FindOutside(ctx, ref)
+		return claim.Manifest, err
+	}
+	return gate
+}
+
+func (p Planner) isPreviewRecord(rec *state.Record) bool {
+	return rec != nil && !rec.IsInstallation && p.IsPreview != nil && p.IsPreview(rec.Qualifier)
+}

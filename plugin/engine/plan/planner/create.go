@@ -1,0 +1,124 @@
+package planner
+
+import (
+	"context"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/check"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// planNew plans an object that doesn't exist.
+func planNew(ctx context.Context, s *subject) error {
+	readSchema(ctx, s, false)
+	desired, status := buildRequest(s)
+	s.repeats = findRepeats(s.Ref, desired)
+	if len(s.repeats) > 0 {
+		desired = fields.Apply(desired, removals(s.repeats))
+		s.Send = fields.Apply(s.Send, removals(s.repeats))
+	}
+	s.SetOp(plan.OpCreate, "")
+	s.Status = status
+	s.Diff.After = desired
+	mustExist := s.entry.UID != "" && s.entry.ContentHash != "" && s.JobEnd == ""
+	s.Missing = mustExist && s.lastRun().Result != state.ResultRunning // a killed run may have deleted it
+	n := s.Strategy.ReplicasOnCreation
+	if n != nil {
+		s.Send = fields.Set(s.Send, replicasPath(), *n)
+		s.Diff.After = fields.Set(desired, replicasPath(), *n)
+	}
+	if err := checkNew(ctx, s, desired); err != nil {
+		return err
+	}
+	if s.previous.live != nil && s.Op == plan.OpCreate {
+		diffPreviousVersion(ctx, s, desired)
+	}
+	return nil
+}
+
+// checkNew compares the fields of a new object with the schema of its kind. The server is asked if
+// DryRunCreates is set, or if the schema alone can't decide. An object with a fault fails with a
+// *plan.InvalidError.
+func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
+	faults := findFaults(s)
+	noDryRun := whyNoDryRun(s)
+	switch {
+	case len(faults) > 0 && (noDryRun != "" || faults[0].Certain):
+		s.Fail(newSchemaError(s, faults))
+		return nil
+	case s.whyDeferred != "":
+		s.Unverified = s.whyDeferred
+		return nil
+	case noDryRun != "" && s.planner.DryRunCreates:
+		s.Unverified = noDryRun
+		s.AwaitsParent = true
+		return nil
+	case noDryRun != "" || (!s.planner.DryRunCreates && len(faults) == 0):
+		return nil
+	}
+	result, err := dryRunCreate(ctx, s, s.Send)
+	switch {
+	case isInterrupted(err):
+		return err
+	case err != nil:
+		handleRefusedCreate(s, faults, err)
+	default:
+		s.Diff.Requested = s.Diff.After
+		_, s.Diff.After = compare.Sides(nil, compare.Normalize(result.Object), desired, nil, s.schema, true)
+	}
+	return nil
+}
+
+// dryRunUnchecked asks the server about a new object, if checkNew hasn't done so.
+func dryRunUnchecked(ctx context.Context, s *subject) error {
+	isUnchecked := s.Op == plan.OpCreate && !s.planner.DryRunCreates && s.Unverified == ""
+	if !isUnchecked || whyNoDryRun(s) != "" {
+		return nil
+	}
+	_, err := dryRunCreate(ctx, s, s.Send)
+	if isInterrupted(err) {
+		return err
+	}
+	if err != nil {
+		handleRefusedCreate(s, nil, err)
+	}
+	return nil
+}
+
+// whyNoDryRun returns the reason why the server can't be asked about a new object yet, or "".
+func whyNoDryRun(s *subject) string {
+	switch {
+	case !s.MappingKnown:
+		return "its CustomResourceDefinition is created by the same run"
+	case s.newNamespace:
+		return "the namespace doesn't exist yet, so only the schema is checked"
+	default:
+		return ""
+	}
+}
+
+// handleRefusedCreate handles the server's refusal of a new object. faults are the uncertain faults
+// from the schema check.
+func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
+	unanswered := whyUnanswered(s, err)
+	if unanswered == "" {
+		s.refusalErr = err
+	}
+	switch {
+	case unanswered != "" && len(faults) > 0:
+		s.Fail(newSchemaError(s, faults))
+	case unanswered != "":
+		s.Unverified = unanswered
+	case s.definition != nil && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
+		s.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + quoteServer(s, apierror.Message(err))
+	case apierror.IsCurable(err): // a hook or a controller may create the missing object
+		s.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + quoteServer(s, apierror.Message(err))
+	default:
+		s.Fail(newCreateError(s, err))
+	}
+}

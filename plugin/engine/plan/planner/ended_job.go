@@ -1,0 +1,91 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// planEndedJob plans a Job that its TTL has removed. It reports whether the Job stays removed.
+func planEndedJob(s *subject, live *unstructured.Unstructured) bool {
+	if s.Ref.Kind != kinds.Job.Kind || s.Strategy.LeftAlone() { // the Jobs of Volcano have a TTL too
+		return false
+	}
+	isUnchanged := s.recorded && s.hasRecordedContent()
+	applied := s.entry.LastApplied()
+	if isUnchanged {
+		applied = s.Desired.Body // the user may be unable to read the record's copy
+	}
+	end := plan.JudgeRemovedJob(s.entry, applied, live)
+	s.JobEnd = cmp.Or(end, s.entry.JobEnd)
+	isGone := live == nil || live.GetDeletionTimestamp() != nil
+	switch {
+	case s.planner.Helm != nil: // Helm creates every missing object
+	case !isUnchanged && isGone && s.restoredJobEnd != "":
+		keepJobRemoved(s, s.restoredJobEnd)
+	case !isUnchanged || end == "":
+	case end == readiness.JobFailed && !s.planner.Restores:
+		s.AddFinding(plan.Note(plan.TypeComparison, "the Job failed and was deleted, so it runs again"))
+	default:
+		keepJobRemoved(s, end)
+	}
+	return s.Finished
+}
+
+// isRemovedByTTL reports whether a recorded Job has ended, and only stays until Kubernetes has deleted its Pods.
+func isRemovedByTTL(s *subject, live *unstructured.Unstructured) bool {
+	awaitsOnlyPods := slices.Equal(live.GetFinalizers(), []string{metav1.FinalizerDeleteDependents})
+	isOwn := s.entry.UID == string(live.GetUID())
+	return isOwn && live.GetDeletionTimestamp() != nil && awaitsOnlyPods && readiness.ReadJobEnd(live.Object) != ""
+}
+
+// planAfterRemoval plans a new Job as a replacement, so that the run first waits for the end of the deletion.
+func planAfterRemoval(ctx context.Context, s *subject) error {
+	s.whyDeferred = "the earlier Job still has its name"
+	err := planNew(ctx, s)
+	if s.Op == plan.OpCreate {
+		s.SetOp(plan.OpReplace, "the earlier Job has ended, and is being deleted")
+		s.Missing = false
+		s.Strategy.Propagation = metav1.DeletePropagationForeground
+	}
+	return err
+}
+
+// deleteLaterJob changes the replacement of a Job into its deletion, if an undo restores a Job that has already run.
+func deleteLaterJob(_ context.Context, s *subject) error {
+	if s.Op != plan.OpReplace || s.restoredJobEnd == "" {
+		return nil
+	}
+	s.SetOp(plan.OpDelete, "")
+	s.Differences = nil
+	s.Findings = nil
+	s.Diff = plan.Diff{Before: object.StripServerFields(compare.WithoutStatus(s.Live))}
+	keepJobRemoved(s, s.restoredJobEnd)
+	return nil
+}
+
+func keepJobRemoved(s *subject, end readiness.JobEnd) {
+	s.Finished = true
+	s.JobEnd = end
+	switch {
+	case end == readiness.JobUnseen:
+		f := plan.NotChecked(plan.TypeReadiness, "%s: %s; %s", s.Ref, plan.UnseenJobReason, plan.UnseenJobAdvice)
+		s.planFindings.Add(f.In(s.Manifest).About(s.Ref))
+	case end == readiness.JobFailed:
+		s.caution(plan.TypeReadiness, "the restored Job has failed, and only apply runs it again")
+	case s.planner.Restores:
+		s.AddFinding(plan.Note(plan.TypeComparison, "the restored Job has already run, so it isn't created again"))
+	default:
+		s.AddFinding(plan.Note(plan.TypeComparison,
+			"the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again"))
+	}
+}

@@ -1,0 +1,122 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// HelmUpgrade has the facts about a release that decide what helm upgrade --install does.
+type HelmUpgrade struct {
+	Release helm.Key
+	// FieldManager is the name under which the release is written.
+	FieldManager string
+	// Deployed has the objects of the revision that Helm starts from, as the chart has rendered them.
+	Deployed map[object.Ref]map[string]any
+	// IsServerSide makes Helm apply each object. Otherwise it sends patches, which have no conflicts.
+	IsServerSide bool
+	// HasLaterRevisions is set if a failed run may have written other objects than Deployed.
+	HasLaterRevisions bool
+	// KeepMarks says for each object that an early hook writes whether it then has Helm's keep annotation.
+	KeepMarks map[object.Ref]bool
+}
+
+// NewHelmPolicy returns the policy that predicts Helm. It takes the choices that Helm has too from user.
+func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
+	return Policy{
+		Helm:           &upgrade,
+		FieldManager:   upgrade.FieldManager,
+		ForceConflicts: user.ForceConflicts,
+		Prune:          true,
+		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
+		Strategies:     func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
+		IgnoreSchema:   !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
+		FindAdded:      true,
+		Excluded:       user.Excluded,
+		Refresh:        user.Refresh,
+		DryRunCreates:  user.DryRunCreates,
+		FailOn:         user.FailOn,
+	}
+}
+
+// helmStages replace those of planExisting. Helm has no rules, no takeover and no replacement.
+func helmStages() []step {
+	return []step{
+		startComparison, findDeployed, findAdded, compareWithLive, dryRunHelmUpdate, findOverwrittenAdded, decideOp,
+		markUnverified, blockRejected, refuseForHelm,
+	}
+}
+
+// findDeployed makes Helm's revision the last-applied object, and Helm's writes our own.
+func findDeployed(_ context.Context, s *subject) error {
+	c := s.comparison
+	upgrade := c.policy.Helm
+	c.ownership.Puts = !upgrade.IsServerSide
+	c.userMarks = takeover.MarksIn(c.desired, c.live)
+	c.files = c.desired
+	c.basis = plan.BasisHelm
+	if deployed := upgrade.Deployed[s.Ref]; deployed != nil {
+		c.applied = object.Copy(compare.NormalizeApplied(deployed))
+		upgrade.Release.AddMarks(c.applied)
+	}
+	c.last = c.applied
+	return nil
+}
+
+// refuseForHelm notes why Helm fails at an object.
+func refuseForHelm(_ context.Context, s *subject) error {
+	upgrade := s.planner.Helm
+	isDeployed := s.recorded && upgrade.Deployed[s.Ref]["apiVersion"] == s.Desired.Body["apiVersion"]
+	isChecked := !isDeployed && upgrade.Release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/ and hooks
+	switch {
+	case isChecked && !upgrade.Release.HasMarked(s.Live):
+		s.SetOp(plan.OpRefuse, "the object doesn't belong to release "+upgrade.Release.Name)
+		s.HelmFailure = plan.ForeignToHelm
+	case s.Op == plan.OpRefuse:
+		s.Reason = "another manager owns a field that Helm changes"
+		s.HelmFailure = plan.ConflictForHelm
+	case s.Op == plan.OpBlocked:
+		s.HelmFailure = plan.ImmutableForHelm
+	}
+	return nil
+}
+
+// completeForHelm replaces complete. Helm has no handovers, and only one guard for its deletions.
+func completeForHelm(ctx context.Context, d *draft) error {
+	if err := deferDryRuns(ctx, d); err != nil {
+		return err
+	}
+	d.plan.IsOfHelm = true
+	for _, s := range d.subjects {
+		s.Missing = s.Op == plan.OpCreate && s.recorded && s.JobEnd == "" && !d.planner.Helm.HasLaterRevisions
+		s.Handover = plan.Handover{}
+	}
+	listManifests(d)
+	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{d.planner.Helm.KeepMarks}})
+	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
+	checkDeletions(ctx, d)
+	return nil
+}
+
+// keptByHelm keeps the objects that have Helm's annotation when Helm wants to delete them.
+type keptByHelm struct{ afterHooks map[object.Ref]bool }
+
+func (keptByHelm) Name() string { return "resource-policy" }
+
+func (f keptByHelm) Keep(c prune.Candidate) *prune.Kept {
+	isMarked, isHook := f.afterHooks[c.Ref]
+	if !isHook {
+		isMarked = helm.HasKeepMark(c.Live)
+	}
+	if !isMarked {
+		return nil
+	}
+	return &prune.Kept{Filter: f.Name(), Reason: "Helm keeps it because of " + helm.ResourcePolicyAnnotation}
+}

@@ -1,0 +1,85 @@
+package planner
+
+import (
+	"slices"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/patch"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// judgeForHelm turns the verdicts of an apply into those of Helm. Only a changed value counts, and the server
+// names the conflicts.
+func judgeForHelm(c *comparison, list []judged) []judged {
+	if c.result == nil {
+		for i, j := range list {
+			list[i].verdict = guessHelmVerdict(c, j)
+		}
+		return list
+	}
+	changed := compare.NewIndex(compare.Exact(c.result, c.live, c.schema, c.custom).Findings)
+	for i, j := range list {
+		list[i].asked = true
+		switch {
+		case !changed.Overlaps(j.Finding):
+			list[i].verdict = plan.VerdictIneffective
+		case j.verdict == plan.VerdictRelease:
+			list[i].verdict = plan.VerdictRemove
+		case j.verdict == plan.VerdictConflict: // Helm overwrites the value of another manager
+			list[i].verdict = plan.VerdictDrift
+		}
+	}
+	return markConflicts(c, list)
+}
+
+// markConflicts also adds the fields that the server only finds spelled differently.
+func markConflicts(c *comparison, list []judged) []judged {
+	refused := selectPaths(c.ownership.Theirs(), func(p fieldpath.Path) bool { return slices.Contains(c.conflicts, p.String()) })
+	for p := range refused.All() {
+		conflict := compare.Finding{Path: p.Copy(), Desired: c.finder.Lookup(c.desired, p), Live: c.finder.Lookup(c.live, p)}
+		index := compare.NewIndex([]compare.Finding{conflict})
+		isShown := false
+		for i, j := range list {
+			if !j.Order && j.verdict != plan.VerdictIneffective && index.Overlaps(j.Finding) {
+				list[i].verdict = plan.VerdictConflict
+				isShown = true
+			}
+		}
+		if !isShown {
+			list = append(list, judged{Finding: conflict, verdict: plan.VerdictConflict, asked: true})
+		}
+	}
+	return list
+}
+
+// guessHelmVerdict judges a field without the answer of a dry run.
+func guessHelmVerdict(c *comparison, j judged) plan.FieldVerdict {
+	isServerSide := c.policy.Helm.IsServerSide
+	switch {
+	case j.verdict == plan.VerdictDrift && isBlank(j.Desired.V) && len(c.ownership.Others(j.Finding)) == 0:
+		return plan.VerdictIneffective
+	case isServerSide && j.verdict == plan.VerdictRelease:
+		return plan.VerdictIneffective
+	case isServerSide && j.verdict == plan.VerdictDrift && len(c.ownership.Others(j.Finding)) > 0:
+		return plan.VerdictConflict
+	case isServerSide:
+		return j.verdict
+	case j.verdict == plan.VerdictRelease:
+		return plan.VerdictRemove
+	case j.verdict == plan.VerdictConflict:
+		return plan.VerdictDrift
+	case j.verdict == plan.VerdictDrift && !patch.IsThreeWay(object.GVKOf(c.desired)):
+		return plan.VerdictIneffective
+	default:
+		return j.verdict
+	}
+}
+
+// isBlank reports whether a value is an empty text or list, which the server usually drops or replaces by a default.
+func isBlank(value any) bool {
+	list, isList := value.([]any)
+	return value == "" || (isList && len(list) == 0)
+}

@@ -1,0 +1,115 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// The server derives some fields from others, and then stores them like any value. An apply that only changes the
+// source leaves the derived field as it was. So these steps send it too.
+
+// The two names of the ServiceAccount in a Pod. The server copies each to the other, and prefers the first.
+const (
+	accountName  = "serviceAccountName"
+	accountAlias = "serviceAccount"
+)
+
+// deriveAccount sends both names of the ServiceAccount if the files have dropped it, or have changed only its alias.
+func deriveAccount(_ context.Context, s *subject) error {
+	c := s.comparison
+	hasPods := kinds.IsWorkload(s.Ref) || s.Ref.GroupKind() == kinds.PodTemplate
+	pod := kinds.PodSpec(s.Ref, c.desired)
+	if c.custom || !hasPods || pod == nil || fields.TextAt(pod, accountName) != "" {
+		return nil
+	}
+	desired := readAccount(s.Ref, c.desired)
+	live := readAccount(s.Ref, c.live)
+	if desired == "" && (live == "" || live == "default") {
+		return nil
+	}
+	spec := slices.Concat(kinds.TemplatePath(s.Ref), []string{"spec"})
+	paths := []fieldpath.Path{
+		append(fields.Path(spec), fields.Name(accountName)),
+		append(fields.Path(spec), fields.Name(accountAlias)),
+	}
+	applied := readAccount(s.Ref, c.applied)
+	switch {
+	case c.ownsDroppedField(paths): // this also works after a killed run, and without the last-applied object
+		s.sendDerived(paths, live, desired)
+	case c.applied != nil && applied != desired:
+		s.sendDerived(paths, applied, desired)
+	}
+	return nil
+}
+
+func readAccount(ref object.Ref, body map[string]any) string {
+	pod := kinds.PodSpec(ref, body)
+	return cmp.Or(fields.TextAt(pod, accountName), fields.TextAt(pod, accountAlias))
+}
+
+// derivePolicyTypes sends the default types of a NetworkPolicy that gets its first egress rule, or loses its last one.
+// The old types would ignore the new rule, or block all egress.
+func derivePolicyTypes(_ context.Context, s *subject) error {
+	c := s.comparison
+	if s.Ref.GroupKind() != kinds.NetworkPolicy || c.applied == nil {
+		return nil
+	}
+	path := fieldpath.MakePathOrDie("spec", "policyTypes")
+	isNamed := !compare.HoldsNothing(c.finder.Lookup(c.desired, path).V) || !compare.HoldsNothing(c.finder.Lookup(c.applied, path).V)
+	applied := listDefaultPolicyTypes(c.applied)
+	desired := listDefaultPolicyTypes(c.desired)
+	if !isNamed && !slices.Equal(applied, desired) {
+		s.sendDerived([]fieldpath.Path{path}, applied, desired)
+	}
+	return nil
+}
+
+func listDefaultPolicyTypes(policy map[string]any) []any {
+	if egress, _ := object.Field(policy, "spec", "egress").([]any); len(egress) > 0 {
+		return []any{"Ingress", "Egress"}
+	}
+	return []any{"Ingress"}
+}
+
+// ownsDroppedField reports whether this tool has applied one of the paths, the files lack it, and no other manager
+// owns any of them.
+func (c *comparison) ownsDroppedField(paths []fieldpath.Path) bool {
+	ours := c.ownership.Owned()
+	isDropped := func(p fieldpath.Path) bool { return compare.Holds(ours, p) && !c.finder.Lookup(c.desired, p).OK }
+	return slices.ContainsFunc(paths, isDropped) && !slices.ContainsFunc(paths, c.hasOtherOwner)
+}
+
+func (c *comparison) hasOtherOwner(p fieldpath.Path) bool {
+	return len(c.ownership.Others(compare.Finding{Path: p})) > 0
+}
+
+// sendDerived treats the paths as if the last apply and the files had these values. It does nothing if a rule decides
+// one of the paths, or if another manager keeps one that has left the files.
+func (s *subject) sendDerived(paths []fieldpath.Path, applied, desired any) {
+	c := s.comparison
+	ruled := fields.NewPaths(slices.Concat(s.Diff.LeftToCluster, c.byRules.Removed))
+	isKept := func(p fieldpath.Path) bool {
+		return c.finder.Lookup(c.applied, p).OK && !c.finder.Lookup(c.desired, p).OK && c.hasOtherOwner(p)
+	}
+	if c.policy.InspectsHelm || slices.ContainsFunc(paths, ruled.Covers) || slices.ContainsFunc(paths, isKept) {
+		return
+	}
+	var inDesired, inApplied []fields.Edit
+	for _, p := range paths {
+		if !c.finder.Lookup(c.applied, p).OK { // an update also makes its author the owner of derived fields
+			c.accepted.Add(p, true)
+		}
+		inDesired = append(inDesired, fields.Edit{Path: p, To: fields.Some(desired)})
+		inApplied = append(inApplied, fields.Edit{Path: p, To: fields.Some(applied)})
+	}
+	c.sendAsNew = s.Send
+	s.edit(inDesired, inApplied)
+}

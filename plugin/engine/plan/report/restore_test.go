@@ -1,0 +1,43 @@
+package report
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+)
+
+func TestPathsAreRestoredFromTheirText(t *testing.T) {
+	body := fixture.Thing(t, `spec: {a: 1, a.b: 2, "a[0]": 3, ports: [{port: 80, x.y/z: 1}], zones: [[a, b]]}`)
+	for _, want := range []fieldpath.Path{
+		fieldpath.MakePathOrDie("spec", "a"),
+		fieldpath.MakePathOrDie("spec", "a.b"),
+		fieldpath.MakePathOrDie("spec", "a[0]"),
+		fieldpath.MakePathOrDie("spec", "missing", "field"),
+		fieldpath.MakePathOrDie("spec", "zones", 0, 1),
+		fieldpath.MakePathOrDie("spec", "ports", fieldpath.KeyByFields("port", 80, "protocol", "TCP"), "x.y/z"),
+		fieldpath.MakePathOrDie("spec", "ports", fieldpath.KeyByFields("on", true)),
+		{fields.Name("set"), {Value: fields.PathValue(`two, "quoted"]`)}},
+	} {
+		r := &Plan{Objects: []Object{{Before: body, Differences: []plan.Difference{{Path: want.String()}}}}}
+		r.Restore()
+		assert.True(t, want.Equals(r.Objects[0].Differences[0].At), "%s: %v", want, r.Objects[0].Differences[0].At)
+	}
+}
+
+func FuzzAnyPathGivesAChange(f *testing.F) {
+	for _, path := range []string{`.v[name="a"].b`, `[="x"][0].a`, ".v[", ".v[]", `.v[name="a`, ".v[99999999999999999999]", "..", "x"} {
+		f.Add(path)
+	}
+	body := map[string]any{"v": []any{map[string]any{"name": "a", "b": "1"}}}
+	f.Fuzz(func(t *testing.T, path string) {
+		r := &Plan{Objects: []Object{{Before: body, After: body, Differences: []plan.Difference{{Path: path}}}}}
+		r.Restore()
+		require.Len(t, r.Objects[0].Changes(), 1)
+	})
+}

@@ -1,0 +1,67 @@
+package wait
+
+import (
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+)
+
+// Config has the facts about a run. It doesn't change.
+type Config struct {
+	// Plan has the other objects of the run, which may repair a subject or hold its room.
+	Plan *plan.Plan
+	Policy
+	// Started is the start of Policy.RunTimeout.
+	Started time.Time
+	// ReadActivity is called if a failure may end with the caller's other work.
+	ReadActivity func() Activity
+	// Scrub hides the secret values of one object in a text, and ScrubAll those of the whole run.
+	Scrub    func(o *plan.Object, text string) string
+	ScrubAll func(text string) string
+	// DescribeError returns a masked text for a failed read.
+	DescribeError func(o *plan.Object, err error) string
+}
+
+// Policy has the user's choices about waiting.
+type Policy struct {
+	// NoWait only waits for subjects that hold other objects.
+	NoWait bool
+	// AwaitsUnchanged also waits for unchanged objects. With RequireAllReady, they also fail if they
+	// weren't ready before.
+	AwaitsUnchanged, RequireAllReady bool
+	// Timeout limits the wait for an object without a limit of its own. RunTimeout is 0 if the run has no limit.
+	Timeout, RunTimeout time.Duration
+	// WaitRules decide before any built-in rule.
+	WaitRules []rules.WaitRule
+	// AwaitsOperators waits for the reports of operators. Without it, kstatus alone judges a custom resource that
+	// has no rule.
+	AwaitsOperators bool
+	Stuck           StuckPolicy
+	// ShowsLogs adds the last log lines of a failing Pod to its reports.
+	ShowsLogs bool
+	// FieldManager is that of the run's writes.
+	FieldManager string
+}
+
+// StuckPolicy is the reaction if a Pod of an object's new revision has a lasting readiness.Fault.
+type StuckPolicy int
+
+// The reactions to a stuck object.
+const (
+	IgnoreStuck StuckPolicy = iota
+	WarnIfStuck             // report that the run only waits for the timeout
+	FailIfStuck             // fail the object
+)
+
+// Activity describes the caller's work besides waiting.
+type Activity struct {
+	// IsWriting is set while the write of an object is queued, in flight or about to be repeated.
+	IsWriting bool
+	// IsBusy is also set during a hook, a test or a deletion.
+	IsBusy bool
+	// HasFailed is set if an object, a hook or a test has failed.
+	HasFailed bool
+	// LastSuccess is the last time at which finished work let other work start.
+	LastSuccess time.Time
+}

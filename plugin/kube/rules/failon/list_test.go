@@ -1,0 +1,75 @@
+package failon
+
+import (
+	"encoding/json"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func parse(t *testing.T, text string) List {
+	t.Helper()
+	list, err := Parse(text, ListWords())
+	require.NoError(t, err)
+	return list
+}
+
+func TestOnlyTheFlagAcceptsAnEffectOrAnEdit(t *testing.T) {
+	for value, want := range map[string]struct{ inFlag, inFile bool }{
+		"drift": {true, true}, "-helm-failure": {true, true}, "-hidden-tag": {true, true},
+		"-drift": {true, false}, "-added": {true, false}, "-data": {true, false}, "none": {true, false},
+		"-warning": {}, "-none": {}, "--data": {}, "-": {}, "": {}, "data,": {}, "Data": {},
+	} {
+		_, err := Parse(value, ListWords())
+		assert.Equal(t, want.inFlag, err == nil, "--fail-on=%s", value)
+		_, err = Parse(value, ListFileWords())
+		assert.Equal(t, want.inFile, err == nil, "failOn: %s", value)
+	}
+}
+
+func TestFlagReplacesTheFileUnlessItOnlyAccepts(t *testing.T) {
+	file := parse(t, "warning,drift,added")
+	assert.Equal(t, file, List(nil).WithDefault(file))
+	for flag, want := range map[string]string{
+		"-drift":       "warning,drift,added,-drift",
+		"-added,-data": "warning,drift,added,-added,-data",
+		"data,-drift":  "data,-drift",
+		"none":         "none",
+	} {
+		assert.Equal(t, want, parse(t, flag).WithDefault(file).String(), flag)
+	}
+}
+
+func TestExceptionWinsInAnyOrder(t *testing.T) {
+	for text, want := range map[string]bool{
+		"drift": true, "drift,none": true, "drift,-added": true,
+		"drift,-drift": false, "-drift,drift": false, "-drift": false, "warning": false,
+	} {
+		assert.Equal(t, want, parse(t, text).IsEnforced(Drift), text)
+	}
+}
+
+func TestSchemaHasTheWordsOfTheFile(t *testing.T) {
+	data, err := os.ReadFile("../../../../docs/schemas/tazuna.v1.json")
+	require.NoError(t, err)
+	type node struct {
+		Properties map[string]node
+		Items      struct{ Enum []string }
+	}
+	var schema node
+	require.NoError(t, json.Unmarshal(data, &schema))
+	assert.ElementsMatch(t, ListFileWords(), schema.Properties["spec"].Properties["failOn"].Items.Enum)
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add("warning,-drift,none")
+	f.Add("--data,")
+	f.Fuzz(func(t *testing.T, text string) {
+		list, err := Parse(text, ListWords())
+		if err == nil {
+			assert.Equal(t, text, list.String())
+		}
+	})
+}

@@ -1,0 +1,139 @@
+package builder
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+)
+
+// EmptyError reports a manifest that built no objects although it has to.
+type EmptyError struct {
+	// Manifest is the name of the manifest, Path its path.
+	Manifest, Path string
+	// Reason describes where Build looked for objects. It may be empty.
+	Reason string
+	hint   string
+}
+
+// Error names the manifest and the flag that allows an empty one.
+func (e *EmptyError) Error() string {
+	text := fmt.Sprintf("%s has no objects", describeManifest(e.Manifest, e.Path))
+	if e.Reason != "" {
+		text += ": " + e.Reason
+	}
+	return text + ". If that is intended, use --allow-empty" + e.hint
+}
+
+// content is what one source provides: objects, kapp rules, releases and text.
+type content struct {
+	object.Set
+	// rules is the kapp configuration found among the objects.
+	rules    rules.Config
+	releases []Release
+	// text and alwaysSync have the meaning of the fields in Result.
+	text       string
+	alwaysSync bool
+	secrets    *mask.Secrets
+	emptyFiles []string
+	// otherContexts has the meaning of the field in Result.
+	otherContexts []Release
+}
+
+// add appends the content of another source.
+func (c *content) add(other content) {
+	c.Objects = append(c.Objects, other.Objects...)
+	c.Warnings = append(c.Warnings, other.Warnings...)
+	c.releases = append(c.releases, other.releases...)
+	c.otherContexts = append(c.otherContexts, other.otherContexts...)
+	c.rules = c.rules.With(other.rules)
+	c.text += other.text
+	c.secrets = c.secrets.With(other.secrets)
+	c.emptyFiles = append(c.emptyFiles, other.emptyFiles...)
+}
+
+// isEmpty reports whether there is nothing to apply.
+func (c content) isEmpty() bool {
+	others := 0
+	for _, r := range c.releases {
+		others += len(r.Hooks) + len(r.InstallOnly)
+	}
+	return len(c.Objects) == 0 && len(c.rules.Rules()) == 0 && c.text == "" && others == 0
+}
+
+// Build builds one manifest. It needs no cluster. Objects keep the namespaces that are
+// written in the files until Finish. The error lists every fault of the manifest. There
+// is no partial result.
+func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
+	if err := ctx.Err(); err != nil {
+		return Result{}, err
+	}
+	t, known := typeNamed(m.Type)
+	if !known {
+		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s",
+			m.Name, m.Type, strings.Join(typeNames(), ", "))
+	}
+	b.collected = &collected{unused: map[override.Item]string{}}
+	b.hide(slices.Concat(b.Overrides.Values.Secrets(), b.Overrides.Vars.Secrets()))
+	set, err := t.build(ctx, b, m)
+	if err == nil {
+		err = b.overrideImages(&set)
+	}
+	if err != nil {
+		return Result{}, fmt.Errorf("build %s: %w%s",
+			describeManifest(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
+	}
+	if set.isEmpty() && !m.AllowEmpty && !b.hasUnreadFiles() {
+		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: b.emptyReason(m), hint: valuesHint(m)}
+	}
+	if set.isEmpty() { // the caller allows that
+		set.emptyFiles = nil
+	}
+	for i := range set.releases {
+		set.releases[i].RunNamespace = b.Namespace
+	}
+	return Result{
+		Manifest:         m.Name,
+		DefaultNamespace: m.DefaultNamespace,
+		EmptyFiles:       set.emptyFiles,
+		EmptyValues:      b.collected.empty,
+		Objects:          set.Objects,
+		Warnings:         set.Warnings,
+		Rules:            set.rules,
+		Overrides:        append(b.collected.matched, b.Overrides.Vars.Items()...),
+		ReplacedImages:   b.collected.replacedImages,
+		UnusedOverrides:  b.collected.unused,
+		HasCharts:        b.collected.hasCharts,
+		SecretFiles:      b.collected.secretFiles,
+		Releases:         set.releases,
+		OtherContexts:    set.otherContexts,
+		Text:             set.text,
+		AlwaysSync:       set.alwaysSync,
+		Secrets:          set.secrets.With(b.secrets()),
+	}, nil
+}
+
+// describeManifest returns the name of a manifest for messages.
+func describeManifest(name, path string) string {
+	path = mask.BareURL(path)
+	switch {
+	case name == "":
+		return path
+	case path == "" || path == name:
+		return "manifest " + name
+	}
+	return fmt.Sprintf("manifest %s (%s)", name, path)
+}
+
+func typeNames() []string {
+	var names []string
+	for _, t := range Types() {
+		names = append(names, t.Name)
+	}
+	return names
+}

@@ -1,0 +1,127 @@
+package chartsource
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// FindStaleDependencies returns a warning for each dependency of a local chart whose copy in charts/ is out of date. As
+// in Helm, the copy is rendered. c is the chart of the source.
+func (f Fetcher) FindStaleDependencies(ctx context.Context, s Source, c *chart.Chart) (warnings []string) {
+	if s.Path == "" {
+		return nil
+	}
+	for _, d := range c.Metadata().Dependencies {
+		warnings = append(warnings, f.checkCopies(ctx, s, c, d)...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(warnings)))
+}
+
+// checkCopies compares the copies of a dependency with its local directory. Without one, it checks their versions.
+func (f Fetcher) checkCopies(ctx context.Context, s Source, c *chart.Chart, d chart.Dependency) []string {
+	copies := c.ListVendored(d.Name)
+	if len(copies) == 0 {
+		return nil
+	}
+	if isLocal(d) {
+		from := locateDirectory(d, s)
+		if original, err := f.Fetch(ctx, from); err == nil { // the chart only needs the copy
+			return f.compareCopies(ctx, from, original, copies)
+		}
+	}
+	inside := Source{Path: filepath.Join(s.Path, "charts", d.Name)}
+	switch {
+	case s.Within != "" || !f.isDirectory(s.Path): // the user can't update a published chart
+		return nil
+	case d.Repository == "" && f.isDirectory(inside.Path): // it is the original, and no copy
+		return f.FindStaleDependencies(ctx, inside, copies[0])
+	default:
+		return checkVersions(s.Path, c, d, copies)
+	}
+}
+
+func (f Fetcher) isDirectory(path string) bool {
+	info, err := f.Files.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+func (f Fetcher) compareCopies(ctx context.Context, from Source, original *chart.Chart, copies []*chart.Chart) []string {
+	equal := slices.IndexFunc(copies, func(copied *chart.Chart) bool { return copied.FindChangedFile(original) == "" })
+	if equal >= 0 {
+		return f.FindStaleDependencies(ctx, from, copies[equal])
+	}
+	return []string{fmt.Sprintf(
+		`chart %s is rendered from an old copy in charts/, whose %s differs from that in %s: delete the copy, or run "helm dependency update"`,
+		original.Metadata().Name, copies[0].FindChangedFile(original), from.Path)}
+}
+
+// checkVersions warns unless a dependency has a copy with its version, and the chart wants all other copies too. A chart
+// may have several versions of a dependency under aliases.
+func checkVersions(directory string, c *chart.Chart, d chart.Dependency, copies []*chart.Chart) []string {
+	wanted := findWantedVersion(c, d)
+	var all, unwanted []string
+	for _, copied := range copies {
+		version := copied.Metadata().Version
+		all = append(all, version)
+		wantsCopy := func(other chart.Dependency) bool {
+			return other.Name == d.Name && findWantedVersion(c, other).allows(version)
+		}
+		if !slices.ContainsFunc(c.Metadata().Dependencies, wantsCopy) {
+			unwanted = append(unwanted, version)
+		}
+	}
+	switch {
+	case len(unwanted) > 0:
+		return []string{wanted.describeMismatch(directory, unwanted)}
+	case !slices.ContainsFunc(all, wanted.allows):
+		return []string{wanted.describeMismatch(directory, all)}
+	default:
+		return nil
+	}
+}
+
+// wantedVersion is the version of a dependency in the lock file, or its constraint.
+type wantedVersion struct {
+	chart.Dependency
+	isLocked bool
+	// hasStaleLock is set if the lock file doesn't fit the constraint. The run then can't fetch the dependency.
+	hasStaleLock bool
+}
+
+func findWantedVersion(c *chart.Chart, d chart.Dependency) wantedVersion {
+	version, err := findLockedVersion(d, c)
+	if err != nil {
+		return wantedVersion{Dependency: d, hasStaleLock: true}
+	}
+	d.Version = version
+	return wantedVersion{Dependency: d, isLocked: slices.ContainsFunc(c.Files(), isLockFile)}
+}
+
+func (w wantedVersion) allows(version string) bool {
+	_, err := chooseVersion(w.Version, []string{version})
+	return w.Version == "" || err == nil
+}
+
+func (w wantedVersion) describeMismatch(directory string, found []string) string {
+	source := "Chart.yaml"
+	verb := "update"
+	if w.isLocked {
+		source = "the lock file"
+		verb = "build"
+	}
+	step := "delete the copy, or run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
+	switch {
+	case w.Repository == "" || isLocal(w.Dependency): // the copy may be the only one
+		step = "replace the copy"
+	case w.hasStaleLock:
+		step = "run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
+	}
+	return fmt.Sprintf("dependency %s comes from a copy of version %s in charts/, but %s has %s: %s",
+		w.Name, wording.List(found, maxListedVersions), source, w.Version, step)
+}

@@ -1,0 +1,133 @@
+package builder
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
+)
+
+// reading is the information about a kustomization's input files, collected before
+// kustomize runs.
+type reading struct {
+	tree *git.Tree
+	// file is the kustomization file in the top directory.
+	file string
+	// sources are the objects in all resource files.
+	sources []source
+	// prefixes and suffixes are the values of namePrefix and nameSuffix.
+	prefixes, suffixes []string
+	// secrets are the bodies of all Secrets in the input. Their values must not appear
+	// in messages.
+	secrets []map[string]any
+	// inlinePatches has the position of each inline patch by its text.
+	inlinePatches map[string]string
+	// isExcerpt is set if the kustomization is a block of file, so that its line numbers differ.
+	isExcerpt bool
+
+	// emptyFiles are resource files without any content. kustomize accepts them.
+	emptyFiles []string
+
+	// deprecations name the deprecated fields.
+	deprecations []object.Warning
+
+	// fetched is set if kustomize may fetch remote files.
+	fetched bool
+
+	// hasCharts is set if a kustomization may have helmCharts.
+	hasCharts bool
+	// hasSchema is set if a kustomization may have the field openapi.
+	hasSchema bool
+
+	// texts are the files that kustomize parses, by their canonical path. They may be encrypted.
+	// Other files become the data of objects, so they stay as they are.
+	texts map[string]bool
+
+	seen map[string]bool
+	errs []error
+}
+
+// survey reads the kustomization in dir and all files that it refers to. It refuses
+// duplicate keys, and remote files unless fetched is set.
+func survey(tree *git.Tree, dir string, fetched bool) (*reading, error) {
+	r := &reading{tree: tree, seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
+	if isRemote(dir) {
+		r.file = mask.BareURL(dir)
+		r.recordSecret(mask.AsSecret(mask.URLSecrets(dir)))
+		return r, nil
+	}
+	r.file = r.readDirectory(dir, false)
+	return r, errors.Join(r.errs...)
+}
+
+// readDirectory reads the kustomization in a directory and returns the path of its file. It
+// skips a directory that was read before. kustomize itself reports loops.
+func (r *reading) readDirectory(dir string, plugins bool) string {
+	file, err := kustomizationFile(r.tree, dir)
+	if err != nil {
+		r.addError(err)
+		return dir
+	}
+	resolved, err := r.tree.Resolve(dir)
+	key := fmt.Sprint(plugins, resolved)
+	if err != nil || r.seen[key] {
+		r.addError(err)
+		return file
+	}
+	r.seen[key] = true
+	r.texts[canonicalPath(r.tree, file)] = true
+	data, err := r.readInput(file)
+	r.addError(err)
+	r.hasCharts = r.hasCharts || mentionsCharts(data)
+	for _, d := range r.parseDocuments(file, data) {
+		r.hasSchema = r.hasSchema || findValue(d.Root, "openapi") != nil
+		r.noteDeprecatedFields(file, d.Root)
+		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.readFields(d.Root)
+	}
+	return file
+}
+
+func (r *reading) addError(err error) {
+	if err != nil {
+		r.errs = append(r.errs, err)
+	}
+}
+
+func kustomizationFile(tree *git.Tree, dir string) (string, error) {
+	entries, err := tree.ReadDir(dir)
+	if err != nil {
+		return "", err
+	}
+	var found []string
+	for _, e := range entries {
+		if isKustomization(e.Name()) {
+			found = append(found, filepath.Join(dir, e.Name()))
+		}
+	}
+	switch len(found) {
+	case 0:
+		return "", fmt.Errorf("%s has no kustomization.yaml", dir)
+	case 1:
+		return found[0], nil
+	}
+	return "", fmt.Errorf("%s has more than one kustomization file: %s and %s",
+		dir, filepath.Base(found[0]), filepath.Base(found[1]))
+}
+
+// readInput reads a regular file. A kustomization may name a device or a pipe, whose content
+// might never end.
+func (r *reading) readInput(path string) ([]byte, error) {
+	info, err := r.tree.Stat(path)
+	if err == nil && !info.Mode().IsRegular() {
+		err = notAFile(path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	data, err := r.tree.ReadFile(path)
+	return yamlio.Text(data), err
+}
