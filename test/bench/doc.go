@@ -1,6 +1,6 @@
 // Command bench measures the built plugin on a real control plane that it starts, and checks the
 // budgets of the design. Its table has the time, memory and requests of each program. It also shows
-// how much longer kubectl and helm take for the same work.
+// how much longer kubectl and helm take for the same work. README.md has the results.
 //
 //	make bench                   # up to 1,000 objects, in 10 to 15 minutes
 //	make bench-all               # all groups, and the slow commands of other programs
