@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// differencesFromHelm are the rows of the manual's table that the oracle needs. Each has the way in which
+// differencesFromHelm are the rows of the manual's tables that the oracle needs. Each has the way in which
 // it is allowed.
 func differencesFromHelm() []string {
 	return []string{
@@ -32,7 +32,7 @@ func differencesFromHelm() []string {
 }
 
 func TestDocsListTheDifferencesFromHelm(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "comparison.md"))
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "helm-differences.md"))
 	require.NoError(t, err)
 	for _, difference := range differencesFromHelm() {
 		assert.Contains(t, string(text), "\n| "+difference+" | ")
