@@ -139,6 +139,18 @@ draw_adoption() {
 	cd ..
 }
 
+# The picture of the README: a new image for several workloads, an edit in the cluster, and one mistake.
+draw_release() {
+	mkdir overlays
+	cp -R gallery/release overlays/prod
+	quiet kubectl tazuna apply web -k overlays/prod -n shop --yes
+	quiet kubectl patch configmap/api -n shop -p '{"data":{"LOG_LEVEL":"debug"}}'
+	edit overlays/prod/kustomization.yaml 'newTag: 1.4.2' 'newTag: 1.5.0'
+	edit overlays/prod/objects.yaml 'TIMEOUT: 30s' 'TIMEOUT: 10s'
+	edit overlays/prod/objects.yaml '{password:' '{token:'
+	draw release -code 1 -- kubectl tazuna diff web -k overlays/prod -n shop
+}
+
 draw_packages() {
 	cp -R "$root/test/testdata/packages/web" web
 	draw packages-lint -- kubectl tazuna packages lint web
@@ -249,13 +261,14 @@ for columns in 80 120; do
 	draw_adoption
 	draw_dev
 	draw_packages
+	draw_release
 	stop_cluster
 done
 
 write_index >"$screens/index.html"
 echo "Open $screens/index.html"
 [ -z "$too_wide" ] || fail "wider than the terminal:$too_wide"
-cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
+cp "$screens/release-80.svg" "$root/docs/images/diff.svg"
 cp "$screens/status-80.svg" "$root/docs/images/status.svg"
 cp "$screens/status-follow-80-during.svg" "$root/docs/images/status-follow.svg"
 cp "$screens/packages-dev-80-during.svg" "$root/docs/images/packages-dev.svg"
