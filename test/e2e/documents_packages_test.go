@@ -58,7 +58,7 @@ echo '{apiVersion: v2, name: redis, version: 1.0.0}' >charts/redis/Chart.yaml
 // exitsWithOne makes a shell command succeed only if its exit code is 1.
 const exitsWithOne = " && exit 9 || test $? = 1"
 
-// TestPackagesTroubleshooting follows docs/packages/run.md and debug.md while a controller runs.
+// TestPackagesTroubleshooting follows docs/packages/run.md, debug.md and replay.md while a controller runs.
 func TestPackagesTroubleshooting(t *testing.T) {
 	t.Parallel()
 	w := newPackagesMasking(t, newSlowSite(t).startOwn(t), 1) // provides a controller
@@ -86,8 +86,7 @@ func TestPackagesTroubleshooting(t *testing.T) {
 			"kubectl tazuna packages uninstall":  "see packages-install.txtar",
 		},
 	}, readPackagesPage(t, "run.md", "repo: "+exampleRegistry, "scheme: HTTP\n    repo: "+host))
-	w.follow(t, reader{
-		prepare: "./delete-files", patience: patienceOfPackages,
-		fill: []string{"--bundle ./chat", "--bundle packages/chat" + exitsWithOne},
-	}, readPackagesPage(t, "debug.md"))
+	failingReplay := []string{"--bundle ./chat", "--bundle packages/chat" + exitsWithOne}
+	w.follow(t, reader{prepare: "./delete-files", patience: patienceOfPackages, fill: failingReplay}, readPackagesPage(t, "debug.md"))
+	w.follow(t, reader{fill: failingReplay}, readPackagesPage(t, "replay.md"))
 }

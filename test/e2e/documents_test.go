@@ -249,6 +249,7 @@ func TestEveryDocumentedCommandIsTested(t *testing.T) {
 		"docs/reference/exit-codes.md": "TestRecipesOfCI", "docs/reference/saved-plans.md": "TestRecipesOfCI",
 		"docs/packages/write.md": "TestPackagesDocument",
 		"docs/packages/run.md":   "TestPackagesTroubleshooting", "docs/packages/debug.md": "TestPackagesTroubleshooting",
+		"docs/packages/replay.md":       "TestPackagesTroubleshooting",
 		"docs/guides/pull-requests.md":  "TestPullRequestGuide",
 		"docs/guides/images.md":         "TestPullRequestGuide",
 		"docs/reference/performance.md": "make bench",
