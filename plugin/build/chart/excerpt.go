@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
+
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
@@ -19,15 +22,30 @@ type Excerpt struct {
 	Masked, Plain string
 }
 
-// keyTest reports whether a key in the output of a template is known from another place, and so is no part of a secret.
+// keyTest reports whether a key in the output of a template is known from another place. An unknown one may be a part of
+// a secret.
 type keyTest func(key string) bool
 
-// isAnyKey is the keyTest for files that are no templates, or that Helm has already parsed.
+// isAnyKey is the keyTest for files that aren't templates, or that Helm has already parsed.
 func isAnyKey(string) bool { return true }
 
-// newKeyTest knows the keys that the files of the chart spell out, and those of the values.
+// newKeyTest knows the keys that the templates spell out, and those of the values. The other files of a chart don't
+// count, since they may have the secret.
 func (c *Chart) newKeyTest(values map[string]any) keyTest {
-	return func(key string) bool { return c.Mentions(key+":", nil) || hasNestedKey(values, key) }
+	return func(key string) bool {
+		spelling := regexp.MustCompile(`(^|[^\w./-])` + regexp.QuoteMeta(strings.ToValidUTF8(key, "?")) + ":")
+		return hasNestedKey(values, key) || hasTemplateWith(c.loaded, spelling)
+	}
+}
+
+// hasTemplateWith also searches the sub-charts.
+func hasTemplateWith(c *helmchart.Chart, pattern *regexp.Regexp) bool {
+	for _, template := range c.Templates {
+		if pattern.Match(template.Data) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.Dependencies(), func(child *helmchart.Chart) bool { return hasTemplateWith(child, pattern) })
 }
 
 func hasNestedKey(value any, key string) bool {

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -29,4 +30,26 @@ func TestLaterLineOfASecretIsNoKey(t *testing.T) {
 	require.Error(t, err)
 	assert.Regexp(t, `(?s)memory: <hidden>.*login: <hidden>.*- <hidden>: <hidden>`, err.Error())
 	assert.NotContains(t, err.Error(), "WXYZ")
+}
+
+func TestOnlyTemplatesAndKeysOfValuesMakeAKeyKnown(t *testing.T) {
+	const template = configMap + "data:\n  login: {{ .Values.password }}\n"
+	for name, c := range map[string]struct {
+		files, key string
+		isShown    bool
+	}{
+		"the secret is a default":     {files: "-- values.yaml --\npassword: \"first\\n- WXYZ: x\"\n", key: "WXYZ"},
+		"another file has the secret": {files: "-- values-prod.yaml --\npassword: |\n  first\n  - WXYZ: x\n", key: "WXYZ"},
+		"the end of a known key":      {key: "ogin"},
+		"a key of the template":       {key: "login", isShown: true},
+		"a key of a helper":           {files: "-- templates/_a.tpl --\n{{ define \"a\" }}zone: a{{ end }}\n", key: "zone", isShown: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := request()
+			r.Values = map[string]any{"password": "first\n- " + c.key + ": x"}
+			_, err := chartOf(t, c.files+"-- templates/a.yaml --\n"+template).Render(t.Context(), r)
+			require.Error(t, err)
+			assert.Equal(t, c.isShown, strings.Contains(err.Error(), "- "+c.key), err)
+		})
+	}
 }
