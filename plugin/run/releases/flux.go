@@ -78,6 +78,9 @@ func (s Set) isFluxActive(ctx context.Context, flux helm.Controller) (bool, erro
 
 // describe returns one finding, or none.
 func (o fluxOwner) describe(commands shell.Builder, isActive bool, readErr error) plan.Findings {
+	if plan.IsUnserved(readErr) { // the flags of this run would select the wrong cluster
+		commands = commands.WithoutCluster().WithContext("CONTEXT_OF_FLUX")
+	}
 	suspend := commands.Flux("suspend", "helmrelease", o.Name, "-n", cmp.Or(o.Namespace, "NAMESPACE"))
 	switch {
 	case o.isTakenOver && cluster.IsFailedRead(readErr) && o.Namespace != "":
