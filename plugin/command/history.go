@@ -175,7 +175,8 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	case len(list) == 0 && o.from != "":
 		options.NoteNoRecords(ctx, env, set)
 	case len(list) == 0:
-		env.Note("No revisions in context %q. `%s` stores one.", set.Client.Context().Context, set.Commands().Plugin("apply"))
+		// A printed command would have the context of -e, and would deploy the files of no environment to it.
+		env.Note("No revisions in context %q. The first apply stores one.", set.Client.Context().Context)
 	}
 	result := record.NewHistory(list)
 	text := func(p printers.Options) error { return printHistories(p, set, histories, len(o.source.Manifests) == 1) }
