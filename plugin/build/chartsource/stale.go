@@ -32,14 +32,14 @@ func (f Fetcher) checkCopies(ctx context.Context, s Source, c *chart.Chart, d ch
 	if isLocal(d) {
 		from := locateDirectory(d, s)
 		if original, err := f.Fetch(ctx, from); err == nil { // the chart only needs the copy
-			return f.compareCopies(ctx, from, original, copies)
+			return f.compareCopies(ctx, s.Path, from, original, copies)
 		}
 	}
 	inside := Source{Path: filepath.Join(s.Path, "charts", d.Name)}
 	switch {
 	case s.Within != "" || !f.isDirectory(s.Path): // the user can't update a published chart
 		return nil
-	case d.Repository == "" && f.isDirectory(inside.Path): // it is the original, and no copy
+	case d.Repository == "" && f.isDirectory(inside.Path): // it is the original, and isn't a copy
 		return f.FindStaleDependencies(ctx, inside, copies[0])
 	default:
 		return checkVersions(s.Path, c, d, copies)
@@ -51,18 +51,23 @@ func (f Fetcher) isDirectory(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-func (f Fetcher) compareCopies(ctx context.Context, from Source, original *chart.Chart, copies []*chart.Chart) []string {
+// compareCopies warns if no copy equals the original. directory is that of the chart with the copies.
+func (f Fetcher) compareCopies(ctx context.Context, directory string, from Source, original *chart.Chart, copies []*chart.Chart) []string {
 	equal := slices.IndexFunc(copies, func(copied *chart.Chart) bool { return copied.FindChangedFile(original) == "" })
 	if equal >= 0 {
 		return f.FindStaleDependencies(ctx, from, copies[equal])
 	}
 	return []string{fmt.Sprintf(
-		`chart %s is rendered from an old copy in charts/, whose %s differs from that in %s: delete the copy, or run "helm dependency update"`,
-		original.Metadata().Name, copies[0].FindChangedFile(original), from.Path)}
+		"chart %s is rendered from an old copy in charts/, whose %s differs from that in %s: delete the copy, or %s",
+		original.Metadata().Name, copies[0].FindChangedFile(original), from.Path, adviseHelmDependency("update", directory))}
 }
 
-// checkVersions warns unless a dependency has a copy with its version, and the chart wants all other copies too. A chart
-// may have several versions of a dependency under aliases.
+func adviseHelmDependency(verb, directory string) string {
+	return "run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
+}
+
+// checkVersions warns if no copy has the version of a dependency, or if no dependency allows the version of a copy. A
+// chart may have several versions of a dependency under aliases.
 func checkVersions(directory string, c *chart.Chart, d chart.Dependency, copies []*chart.Chart) []string {
 	wanted := findWantedVersion(c, d)
 	var all, unwanted []string
@@ -115,12 +120,12 @@ func (w wantedVersion) describeMismatch(directory string, found []string) string
 		source = "the lock file"
 		verb = "build"
 	}
-	step := "delete the copy, or run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
+	step := "delete the copy, or " + adviseHelmDependency(verb, directory)
 	switch {
 	case w.Repository == "" || isLocal(w.Dependency): // the copy may be the only one
 		step = "replace the copy"
 	case w.hasStaleLock:
-		step = "run `" + shell.Builder{}.Helm("dependency", verb, directory) + "`"
+		step = adviseHelmDependency(verb, directory)
 	}
 	return fmt.Sprintf("dependency %s comes from a copy of version %s in charts/, but %s has %s: %s",
 		w.Name, wording.List(found, maxListedVersions), source, w.Version, step)

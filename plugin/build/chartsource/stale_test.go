@@ -95,3 +95,14 @@ func TestCopyInALocalSubChartGetsANote(t *testing.T) {
 		assert.Contains(t, findStale(t, Source{Path: "top"}), "`helm dependency build "+dir+"`")
 	}
 }
+
+func TestNoteOnAChangedLocalDependencyNamesTheDirectory(t *testing.T) {
+	const shop = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
+	t.Chdir(t.TempDir())
+	writeFile(t, filepath.Join("top", "Chart.yaml"),
+		"apiVersion: v2\nname: top\nversion: 1.0.0\ndependencies:\n- name: shop\n  version: 1.0.0\n  repository: file://../shop")
+	writeFile(t, filepath.Join("top", "charts", "shop", "Chart.yaml"), shop)
+	writeFile(t, filepath.Join("shop", "Chart.yaml"), shop)
+	writeFile(t, filepath.Join("shop", "values.yaml"), "size: huge")
+	assert.Contains(t, findStale(t, Source{Path: "top"}), "`helm dependency update top`")
+}
