@@ -165,7 +165,7 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
 			u := judgeUrgency(o)
-			if u != urgencyNone || v.All || o.Note != "" {
+			if u != urgencyNone || v.All || o.Note != "" || o.IsSuspendedJob() {
 				row := p.objectRow(o, v.All)
 				if o.Resource == v.cursor {
 					row.Mark = progress.MarkCursor

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -57,6 +58,20 @@ func newManifest(name string, result history.Result, kinds ...string) facts.Mani
 
 func newOverview(manifests ...facts.ManifestStatus) Overview {
 	return Overview{Status: NewStatus(manifests), Context: "prod"}
+}
+
+func TestOverviewListsASuspendedJob(t *testing.T) {
+	for _, isSuspended := range []bool{true, false} {
+		job := newWorkload("migrate", statusReady)
+		job.Live = &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": "batch/v1", "kind": "Job", "spec": map[string]any{"suspend": isSuspended},
+		}}
+		m := newManifest("shop", history.Done)
+		m.Objects = append(m.Objects, job)
+		var out strings.Builder
+		require.NoError(t, newOverview(m).Print(printers.Options{Out: &out, Now: overviewTime, Columns: 80, Terminal: true}))
+		assert.Equal(t, isSuspended, strings.Contains(out.String(), "migrate"))
+	}
 }
 
 func TestOverviewGolden(t *testing.T) {

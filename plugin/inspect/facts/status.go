@@ -119,6 +119,11 @@ type ObjectStatus struct {
 	Next    string           `json:"next,omitempty"`
 }
 
+// IsSuspendedJob reports whether the object is a Job that counts as ready although it hasn't finished.
+func (o ObjectStatus) IsSuspendedJob() bool {
+	return o.Live != nil && readiness.IsSuspendedJob(o.Live.Object)
+}
+
 // ObjectDrift is the difference between a live object and its last apply. The zero value is no drift.
 type ObjectDrift struct {
 	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
