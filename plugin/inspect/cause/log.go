@@ -29,8 +29,10 @@ const (
 type excerpt struct {
 	// quote is the message of the error, with its lines joined. All views show it.
 	quote string
-	// lines are those of the message, and those around it. others are only the latter.
-	lines, others []string
+	// lines are the message and the lines around it.
+	lines []string
+	// others are the lines without the message.
+	others []string
 	// lastLine ends the whole output.
 	lastLine string
 }

@@ -36,8 +36,10 @@ func listContainerPorts(pods ...view.Backend) (all []containerPort) {
 
 func readProtocol(port map[string]any) string { return cmp.Or(fields.TextAt(port, "protocol"), "TCP") }
 
-// is reports whether a text is the name or the number of the port.
-func (p containerPort) is(port string) bool { return port == p.name || port == fmt.Sprint(p.number) }
+// hasNameOrNumber reports whether a text is the name or the number of the port.
+func (p containerPort) hasNameOrNumber(port string) bool {
+	return port == p.name || port == fmt.Sprint(p.number)
+}
 
 func (p containerPort) hasSameNumber(other containerPort) bool {
 	return p.number == other.number && p.protocol == other.protocol
@@ -69,7 +71,7 @@ func allowsSuccessors(pair linkPair, before, after []view.Backend) bool {
 	isDenied := func(port containerPort) bool { return !slices.ContainsFunc(rules, port.isAllowedBy) }
 	for _, pod := range before {
 		oldPorts := listContainerPorts(pod)
-		i := slices.IndexFunc(oldPorts, func(port containerPort) bool { return port.is(pair.before.Port) })
+		i := slices.IndexFunc(oldPorts, func(port containerPort) bool { return port.hasNameOrNumber(pair.before.Port) })
 		if i < 0 {
 			continue
 		}
@@ -109,7 +111,7 @@ func (p containerPort) isAllowedBy(rule map[string]any) bool {
 	allowed := fields.MapsAt(rule, "ports")
 	return len(allowed) == 0 || slices.ContainsFunc(allowed, func(entry map[string]any) bool {
 		isInRange := view.ReadInt(entry, 0, "port") <= p.number && p.number <= view.ReadInt(entry, 0, "endPort")
-		hasPort := entry["port"] == nil || p.is(fmt.Sprint(entry["port"])) || isInRange
+		hasPort := entry["port"] == nil || p.hasNameOrNumber(fmt.Sprint(entry["port"])) || isInRange
 		return hasPort && readProtocol(entry) == p.protocol
 	})
 }

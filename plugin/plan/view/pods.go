@@ -29,7 +29,7 @@ const (
 	Unfinished
 	// ActiveOrFailed Pods may show trouble. Evicted ones count.
 	ActiveOrFailed
-	// HoldingClaims Pods keep a deleted PVC from going away. They have a node, and may have finished. Terminating ones
+	// HoldingClaims Pods block the deletion of a PVC. They have a node, and may have finished. Terminating ones
 	// only count if they have a finalizer, since the others end by themselves.
 	HoldingClaims
 )
