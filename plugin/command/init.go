@@ -176,14 +176,14 @@ func (o *initOptions) writeLayout(env *cli.Env, head string, layout repository.L
 func (o *initOptions) writeManifests(
 	ctx context.Context, env *cli.Env, head string, found []repository.Manifest,
 ) error {
-	doubt := repository.FindDoubt(found)
-	err := writeNewFile(o.file, head+listManifests(found, doubt == ""), true)
+	conflict := repository.FindClusterConflict(found)
+	err := writeNewFile(o.file, head+listManifests(found, conflict == ""), true)
 	if err != nil {
 		return err
 	}
-	if doubt == "" && len(found) > 0 {
+	if conflict == "" && len(found) > 0 {
 		if checkErr := env.Loader().CheckTogether(ctx, input.Source{Files: []string{o.file}}); checkErr != nil {
-			doubt = checkErr.Error()
+			conflict = checkErr.Error()
 			err = writeNewFile(o.file, head+listManifests(found, false), true)
 		}
 	}
@@ -196,9 +196,9 @@ func (o *initOptions) writeManifests(
 	for _, m := range found {
 		env.Note("manifest %s: %s %s", m.Name, m.Type, m.Path)
 	}
-	if doubt != "" {
+	if conflict != "" {
 		env.Warn(fmt.Sprintf("the manifests are only comments: %s\nChoose those that you need. For environments, see %s",
-			doubt, manual.Environments))
+			conflict, manual.Environments))
 	}
 	fmt.Fprintf(env.Text(), "created: %s\n", o.file)
 	return nil

@@ -19,10 +19,9 @@ type Object struct {
 	// Source is the text in which the object is written. It is nil if that text isn't a
 	// file, for example if it is the output of a template.
 	Source Source
-	// Home is the default namespace of this object. It is used if the kind is
-	// namespaced and the object has no namespace. For example, it is the release's
-	// namespace for objects of a chart. If it is empty, the run decides.
-	Home string
+	// DefaultNamespace is used if the kind is namespaced and the object has no namespace. For
+	// objects of a chart, it is the release's namespace. If it is empty, the run decides.
+	DefaultNamespace string
 	// ScopeUnknown is set without a cluster for an object without a namespace, whose kind may have one.
 	ScopeUnknown bool
 	// IfMissing is set for an object that must exist and may belong to others, such as

@@ -35,7 +35,7 @@ func (s *Store) acquire(ctx context.Context, l *lease, wait holderWait) (err err
 
 func (s *Store) createOrTakeOver(ctx context.Context, l *lease, wait holderWait) (taken bool, err error) {
 	sentAt := s.clock().Now()
-	u, createdNamespace, err := s.Home.create(ctx, l.client, leases(), l.body(nil, sentAt))
+	u, createdNamespace, err := s.RecordNamespace.create(ctx, l.client, leases(), l.body(nil, sentAt))
 	if apierrors.IsAlreadyExists(err) {
 		return s.takeOver(ctx, l, sentAt, wait)
 	}
@@ -52,11 +52,11 @@ func (s *Store) createOrTakeOver(ctx context.Context, l *lease, wait holderWait)
 // recreates the Lease. sentAt is when the caller tried to create it.
 func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, wait holderWait) (taken bool, err error) {
 	if l.watched == nil {
-		l.watched = s.ahead.watchedLease(l.manifest)
+		l.watched = s.leaseLookahead.watchedLease(l.manifest)
 	}
 	watched := l.watched
 	for {
-		u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(l.manifest))
+		u, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), LockName(l.manifest))
 		if apierrors.IsNotFound(err) {
 			return false, nil
 		}
@@ -147,7 +147,7 @@ func (s *Store) newLease(client Client, at Address, operation string) (*lease, e
 	if err := ValidateManifest(at.Name()); err != nil {
 		return nil, err
 	}
-	at.Home = s.Home
+	at.RecordNamespace = s.RecordNamespace
 	name := make([]byte, 16)
 	if _, err := io.ReadFull(s.rand(), name); err != nil {
 		return nil, fmt.Errorf("locking manifest %q: %w", at, err)

@@ -22,8 +22,8 @@ type Address struct {
 	name string
 	// succession is nil unless the next write gives the record the entries of another one.
 	succession *succession
-	// Home is set in the addresses that a Store returns.
-	Home Home
+	// RecordNamespace is set in the addresses that a Store returns.
+	RecordNamespace RecordNamespace
 }
 
 // Name returns the suffix of the names of the record's objects. Older versions read it as the manifest.
@@ -33,13 +33,15 @@ func (a Address) Name() string { return cmp.Or(a.name, a.Manifest) }
 func (a Address) String() string { return strings.TrimSuffix(a.Manifest+"/"+a.Qualifier, "/") }
 
 // ApplySetID returns the value of PartOfLabel for the objects of the record.
-func (a Address) ApplySetID() string { return ApplySetID(StateName(a.Name()), a.Home.String()) }
+func (a Address) ApplySetID() string {
+	return ApplySetID(StateName(a.Name()), a.RecordNamespace.String())
+}
 
-func (h Home) newAddress(manifest, qualifier, name string) Address {
+func (n RecordNamespace) newAddress(manifest, qualifier, name string) Address {
 	if name == manifest {
 		name = ""
 	}
-	return Address{Manifest: manifest, Qualifier: qualifier, name: name, Home: h}
+	return Address{Manifest: manifest, Qualifier: qualifier, name: name, RecordNamespace: n}
 }
 
 func compareAddresses(a, b Address) int {
@@ -59,13 +61,13 @@ func chooseOwnName(manifest, qualifier string, isTaken func(name string) bool) s
 }
 
 // ListRights returns the rights on names that a user needs to keep a record up to date.
-func (a Address) ListRights() (rights []cluster.Right) {
+func (a Address) ListRights() (rights []cluster.Permission) {
 	add := func(m cluster.Mapping, name string) {
 		for _, verb := range []string{"get", "update"} {
-			rights = append(rights, cluster.Right{
+			rights = append(rights, cluster.Permission{
 				Verb:      verb,
 				Resource:  m.GVR.GroupResource(),
-				Namespace: a.Home.String(),
+				Namespace: a.RecordNamespace.String(),
 				Name:      name,
 			})
 		}

@@ -47,13 +47,13 @@ func (r *Record) ApplySetID() string {
 	if r.configMap == "" {
 		return ""
 	}
-	return ApplySetID(r.configMap, r.Home.String())
+	return ApplySetID(r.configMap, r.RecordNamespace.String())
 }
 
 // parentMetadata returns label and annotations for the parent of these objects. It returns nil if
 // their namespaces don't fit into an annotation: a parent with an incomplete list would hide
 // objects from other tools.
-func (h Home) parentMetadata(
+func (n RecordNamespace) parentMetadata(
 	configMap, toolVersion string, members iter.Seq[Key],
 ) (labels, annotations map[string]string) {
 	kinds := map[string]bool{}
@@ -61,7 +61,7 @@ func (h Home) parentMetadata(
 	for k := range members {
 		kinds[k.Ref().GroupKind().String()] = true
 		ns := k.Namespace
-		if ns != "" && ns != h.String() {
+		if ns != "" && ns != n.String() {
 			spaces[ns] = true
 		}
 	}
@@ -69,7 +69,7 @@ func (h Home) parentMetadata(
 	if len(inSpaces) > maxNamespacesText {
 		return nil, nil
 	}
-	labels = map[string]string{ParentIDLabel: ApplySetID(configMap, h.String())}
+	labels = map[string]string{ParentIDLabel: ApplySetID(configMap, n.String())}
 	annotations = map[string]string{
 		ToolingAnnotation:    toolName + "/" + toolingVersion(toolVersion),
 		GroupKindsAnnotation: strings.Join(slices.Sorted(maps.Keys(kinds)), ","),
@@ -91,13 +91,13 @@ func toolingVersion(v string) string {
 }
 
 // checkTooling refuses a parent that another tool manages.
-func (h Home) checkTooling(configMap, tooling string) error {
+func (n RecordNamespace) checkTooling(configMap, tooling string) error {
 	i := strings.LastIndex(tooling, "/")
 	if tooling == "" || (i >= 0 && tooling[:i] == toolName) {
 		return nil
 	}
 	return fmt.Errorf("ConfigMap %s/%s is the parent of an ApplySet that %s manages (annotation %s); "+
-		"release the ConfigMap with that tool first", h.String(), configMap, tooling, ToolingAnnotation)
+		"release the ConfigMap with that tool first", n.String(), configMap, tooling, ToolingAnnotation)
 }
 
 // ListApplySetIDs returns the labels that the objects of the record may have. A shared object has that of
@@ -108,7 +108,7 @@ func (r *Record) ListApplySetIDs() []string {
 		ids = append(ids, at.ApplySetID())
 	}
 	if r.name != "" {
-		ids = append(ids, Address{Manifest: r.Manifest, Home: r.Home}.ApplySetID())
+		ids = append(ids, Address{Manifest: r.Manifest, RecordNamespace: r.RecordNamespace}.ApplySetID())
 	}
 	return ids
 }

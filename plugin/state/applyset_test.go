@@ -26,7 +26,7 @@ func TestParentMetadata(t *testing.T) {
 		mustKey(t, "m//v1/ConfigMap/b/a"), mustKey(t, "m/apps/v1/Deployment/a/a"), mustKey(t, "m//v1/Namespace/b"),
 		mustKey(t, "m/apps/v1beta1/Deployment/b/a"), mustKey(t, "m//v1/ConfigMap/tazuna/a"),
 	}
-	labels, annotations := Home("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys))
+	labels, annotations := RecordNamespace("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys))
 	assert.Equal(t, map[string]string{ParentIDLabel: ApplySetID("tazuna-state-m", "tazuna")}, labels)
 	assert.Equal(t, map[string]string{
 		ToolingAnnotation:    "kubectl-tazuna/v1.2.3",
@@ -34,7 +34,7 @@ func TestParentMetadata(t *testing.T) {
 		NamespacesAnnotation: "a,b",
 	}, annotations)
 
-	_, annotations = Home("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys[2:3]))
+	_, annotations = RecordNamespace("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys[2:3]))
 	assert.NotContains(t, annotations, NamespacesAnnotation, "the KEP reserves the empty value")
 }
 
@@ -44,7 +44,7 @@ func TestParentOfTooManyNamespaces(t *testing.T) {
 	for i := range 3000 {
 		keys = append(keys, Key{Kind: "K", Namespace: fmt.Sprintf("%063d", i)})
 	}
-	labels, annotations := Home("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys))
+	labels, annotations := RecordNamespace("").parentMetadata("tazuna-state-m", "1.2.3", slices.Values(keys))
 	assert.Nil(t, labels)
 	assert.Nil(t, annotations)
 
@@ -92,9 +92,9 @@ func TestToolingVersion(t *testing.T) {
 func TestCheckTooling(t *testing.T) {
 	t.Parallel()
 	for _, ours := range []string{"", "kubectl-tazuna/v0.0.1", "kubectl-tazuna/v9"} {
-		require.NoError(t, Home("").checkTooling("c", ours))
+		require.NoError(t, RecordNamespace("").checkTooling("c", ours))
 	}
 	for _, theirs := range []string{"kubectl/v1.27", "kubectl-tazuna", "x/kubectl-tazuna/v1", strings.Repeat("x", 10)} {
-		require.ErrorContains(t, Home("").checkTooling("c", theirs), theirs)
+		require.ErrorContains(t, RecordNamespace("").checkTooling("c", theirs), theirs)
 	}
 }

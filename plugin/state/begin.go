@@ -73,8 +73,8 @@ func (s *Store) BeginRun(ctx context.Context, planned []PlannedRecord, operation
 
 // openSession reads a locked record, and some Secrets in the same round trip.
 func (s *Store) openSession(ctx context.Context, l *lease, operation string, neededSecrets []string) (*Session, error) {
-	locked := s.At(s.Home)
-	locked.Client = readSecretsEarly(ctx, l.client, s.Home, neededSecrets)
+	locked := s.At(s.RecordNamespace)
+	locked.Client = readSecretsEarly(ctx, l.client, s.RecordNamespace, neededSecrets)
 	session := &Session{
 		store:       locked,
 		lease:       l,

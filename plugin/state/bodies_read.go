@@ -96,7 +96,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 		rec.BodiesErr = err
 	}
 	rec.Notes = append(rec.Notes, fmt.Sprintf("the previously applied fields are inferred from field owners, "+
-		"since the bodies in Secret %s/%s are unavailable: %s", s.Home.String(), BodiesName(rec.Manifest), why))
+		"since the bodies in Secret %s/%s are unavailable: %s", s.RecordNamespace.String(), BodiesName(rec.Manifest), why))
 	return bodies
 }
 
@@ -109,7 +109,7 @@ func (r *Record) hasAppliedObjects() bool {
 func (s *Store) fetchBodies(ctx context.Context, manifest string) (parts []bodyPart, all []bodyEntry, err error) {
 	count := 1
 	for i := 0; i < count; i++ {
-		u, err := s.Client.Get(ctx, secrets(), s.Home.String(), shardName(BodiesName(manifest), i))
+		u, err := s.Client.Get(ctx, secrets(), s.RecordNamespace.String(), shardName(BodiesName(manifest), i))
 		if err != nil {
 			return parts, all, err
 		}

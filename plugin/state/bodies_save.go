@@ -30,7 +30,7 @@ func (s *Session) saveBodies(ctx context.Context, final bool) {
 		return
 	}
 	err := s.writeBodies(ctx, entries, renderings)
-	for errors.Is(err, errShrunk) { // ends at minPartBytes
+	for errors.Is(err, errRetryWithSmallerParts) { // ends at minPartBytes
 		err = s.writeBodies(ctx, entries, renderings)
 	}
 	if err != nil {
@@ -39,7 +39,7 @@ func (s *Session) saveBodies(ctx context.Context, final bool) {
 			why = "this user may not write it"
 		}
 		s.addNotes(fmt.Sprintf("the last-applied bodies could not be saved in Secret %s/%s, so the next diff will be less precise: %s",
-			s.store.Home.String(), BodiesName(s.draft.manifest), why))
+			s.store.RecordNamespace.String(), BodiesName(s.draft.manifest), why))
 		s.mu.Lock()
 		s.bodiesDirty = true // a later save of this run tries again
 		s.mu.Unlock()
@@ -71,7 +71,7 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings [
 		}
 		u, err := s.writePart(ctx, i, len(packed), packed[i], stored)
 		if apierrors.IsRequestEntityTooLargeError(err) && s.shrink(len(packed[i])) {
-			return errShrunk
+			return errRetryWithSmallerParts
 		}
 		if err != nil {
 			return err
@@ -117,7 +117,7 @@ func (s *Session) sendPart(
 	ctx context.Context, live *unstructured.Unstructured, body map[string]any,
 ) (*unstructured.Unstructured, error) {
 	if live == nil {
-		u, _, err := s.store.Home.create(ctx, s.store.Client, secrets(), body)
+		u, _, err := s.store.RecordNamespace.create(ctx, s.store.Client, secrets(), body)
 		return u, err
 	}
 	return s.store.Client.Update(ctx, secrets(), body, cluster.WriteOptions{Manager: fieldManager})
@@ -126,7 +126,7 @@ func (s *Session) sendPart(
 // foreignPart reads a Secret that another run has changed. A Secret that doesn't belong to this
 // record is an error.
 func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstructured, error) {
-	u, err := s.store.Client.Get(ctx, secrets(), s.store.Home.String(), shardName(BodiesName(s.draft.manifest), i))
+	u, err := s.store.Client.Get(ctx, secrets(), s.store.RecordNamespace.String(), shardName(BodiesName(s.draft.manifest), i))
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -148,7 +148,7 @@ func (s *Session) renderPart(
 		"apiVersion": "v1", "kind": "Secret", "type": bodiesType,
 		"metadata": map[string]any{
 			"name":      shardName(BodiesName(s.draft.manifest), i),
-			"namespace": s.store.Home.String(),
+			"namespace": s.store.RecordNamespace.String(),
 		},
 	}}
 	if live != nil {
@@ -177,7 +177,7 @@ func (s *Session) renderPart(
 func (s *Session) removeParts(ctx context.Context, count int) error {
 	for i := len(s.parts) - 1; i >= count; i-- {
 		name := shardName(BodiesName(s.draft.manifest), i)
-		err := s.store.Client.Delete(ctx, secrets(), s.store.Home.String(), name, cluster.DeleteOptions{})
+		err := s.store.Client.Delete(ctx, secrets(), s.store.RecordNamespace.String(), name, cluster.DeleteOptions{})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return err
 		}

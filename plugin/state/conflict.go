@@ -12,8 +12,8 @@ import (
 type MovedError struct {
 	Manifest string
 	// ConfigMap is the changed part of the record.
-	ConfigMap string
-	Home      Home
+	ConfigMap       string
+	RecordNamespace RecordNamespace
 	// Deleted says that the ConfigMap was deleted.
 	Deleted bool
 	// By names the run or the field manager that wrote it; empty if unknown.
@@ -29,7 +29,7 @@ func (e *MovedError) Error() string {
 		what = "was deleted"
 	}
 	text := fmt.Sprintf("the record of manifest %q (ConfigMap %s/%s) %s during this run",
-		e.Manifest, e.Home, e.ConfigMap, what)
+		e.Manifest, e.RecordNamespace, e.ConfigMap, what)
 	if e.By != "" {
 		text += " by " + e.By
 	}
@@ -40,8 +40,8 @@ func (e *MovedError) Error() string {
 }
 
 // movedError returns an error that names the last writer of a ConfigMap.
-func (h Home) movedError(manifest string, s *shard, now *unstructured.Unstructured) *MovedError {
-	e := &MovedError{Home: h, Manifest: manifest, ConfigMap: s.name}
+func (n RecordNamespace) movedError(manifest string, s *shard, now *unstructured.Unstructured) *MovedError {
+	e := &MovedError{RecordNamespace: n, Manifest: manifest, ConfigMap: s.name}
 	if now == nil {
 		e.Deleted = true
 		return e

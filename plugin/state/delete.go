@@ -41,7 +41,7 @@ func (s *Session) Delete(ctx context.Context) error {
 	}
 	if err := s.deleteBodies(ctx); err != nil {
 		s.addNotes(fmt.Sprintf("Secret %s/%s could not be deleted: %v",
-			s.store.Home.String(), BodiesName(s.draft.manifest), err))
+			s.store.RecordNamespace.String(), BodiesName(s.draft.manifest), err))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -78,7 +78,7 @@ func (s *Session) deleteShard(ctx context.Context, sh *shard) error {
 	if sh.live == nil {
 		return nil
 	}
-	err := s.store.Client.Delete(ctx, configMaps(), s.store.Home.String(), sh.name, cluster.DeleteOptions{
+	err := s.store.Client.Delete(ctx, configMaps(), s.store.RecordNamespace.String(), sh.name, cluster.DeleteOptions{
 		UID:             sh.live.GetUID(),
 		ResourceVersion: sh.live.GetResourceVersion(),
 	})
@@ -86,12 +86,12 @@ func (s *Session) deleteShard(ctx context.Context, sh *shard) error {
 	case apierrors.IsNotFound(err):
 		return nil
 	case apierrors.IsConflict(err):
-		u, getErr := s.store.Client.Get(ctx, configMaps(), s.store.Home.String(), sh.name)
+		u, getErr := s.store.Client.Get(ctx, configMaps(), s.store.RecordNamespace.String(), sh.name)
 		if getErr != nil {
 			return err
 		}
 		if !sh.hasOnlyOtherFreezes(u) || sh.live.GetResourceVersion() == u.GetResourceVersion() {
-			return s.store.Home.movedError(s.draft.manifest, sh, u)
+			return s.store.RecordNamespace.movedError(s.draft.manifest, sh, u)
 		}
 		sh.accept(u)
 		if s.isFrozenMeanwhile() {

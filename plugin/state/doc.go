@@ -3,7 +3,7 @@
 //
 // # Objects in the cluster
 //
-// A record consists of these objects in its Home, by default the namespace "tazuna":
+// A record consists of these objects in its RecordNamespace, by default the namespace "tazuna":
 //
 //	ConfigMap tazuna-state-<manifest>[.N]    the recorded objects: one data key for each, with its content hash
 //	Secret    tazuna-record-<manifest>[.N]   their last-applied bodies, uid and resourceVersion; a cache

@@ -230,12 +230,12 @@ func (d *draft) dropDamaged(damaged DamagedEntry) error {
 		_, _, err := parseEntry(d.manifest, damaged.DataKey, value)
 		if err == nil || (damaged.DataKey == metadataKey && i == 0) {
 			return fmt.Errorf("ConfigMap %s/%s, key %s: this entry is not damaged",
-				damaged.Home, damaged.ConfigMap, damaged.DataKey)
+				damaged.RecordNamespace, damaged.ConfigMap, damaged.DataKey)
 		}
 		s.remove(damaged.DataKey)
 		return nil
 	}
-	return fmt.Errorf("ConfigMap %s/%s has no key %s", damaged.Home, damaged.ConfigMap, damaged.DataKey)
+	return fmt.Errorf("ConfigMap %s/%s has no key %s", damaged.RecordNamespace, damaged.ConfigMap, damaged.DataKey)
 }
 
 // write adds a readable entry to a shard.

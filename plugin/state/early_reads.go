@@ -24,15 +24,15 @@ func (s *Store) WithEarlyHistories(ctx context.Context, names []string) *Store {
 	for _, name := range names {
 		needed = append(needed, HistoryName(name))
 	}
-	early := s.At(s.Home)
-	early.Client = readSecretsEarly(ctx, s.Client, s.Home, needed)
+	early := s.At(s.RecordNamespace)
+	early.Client = readSecretsEarly(ctx, s.Client, s.RecordNamespace, needed)
 	return early
 }
 
-func readSecretsEarly(ctx context.Context, c Client, home Home, names []string) *earlyClient {
+func readSecretsEarly(ctx context.Context, c Client, recordNamespace RecordNamespace, names []string) *earlyClient {
 	early := &earlyClient{Client: c, started: map[object.Ref]func() (*unstructured.Unstructured, error){}}
 	for _, name := range names {
-		ref := object.Ref{Kind: secrets().GVK.Kind, Namespace: home.String(), Name: name}
+		ref := object.Ref{Kind: secrets().GVK.Kind, Namespace: recordNamespace.String(), Name: name}
 		early.started[ref] = cluster.ReadAhead(func() (*unstructured.Unstructured, error) {
 			return c.Get(ctx, secrets(), ref.Namespace, ref.Name)
 		})

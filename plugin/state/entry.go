@@ -99,7 +99,7 @@ type DamagedEntry struct {
 	// ConfigMap and DataKey are its position. DataKey is empty if a ConfigMap of the record is
 	// missing.
 	ConfigMap, DataKey string
-	Home               Home
+	RecordNamespace    RecordNamespace
 	// Key is the object that the entry seems to be about; zero if that isn't known either.
 	Key Key
 	// Reason describes the damage.
@@ -109,9 +109,9 @@ type DamagedEntry struct {
 // String returns position and reason.
 func (d DamagedEntry) String() string {
 	if d.DataKey == "" {
-		return fmt.Sprintf("ConfigMap %s/%s: %s", d.Home, d.ConfigMap, d.Reason)
+		return fmt.Sprintf("ConfigMap %s/%s: %s", d.RecordNamespace, d.ConfigMap, d.Reason)
 	}
-	return fmt.Sprintf("ConfigMap %s/%s, key %s: %s", d.Home, d.ConfigMap, d.DataKey, d.Reason)
+	return fmt.Sprintf("ConfigMap %s/%s, key %s: %s", d.RecordNamespace, d.ConfigMap, d.DataKey, d.Reason)
 }
 
 // hasDetails reports whether the bodies had the entry.

@@ -49,7 +49,7 @@ func (r *Reader) Find(ctx context.Context, manifest, qualifier string) (*Record,
 	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, lacksQualifier)) {
 		return nil, err // the unreadable record may be that of the environment
 	}
-	return r.newRecord(ctx, r.store.Home.newAddress(manifest, qualifier, ""), plain, listed), nil
+	return r.newRecord(ctx, r.store.RecordNamespace.newAddress(manifest, qualifier, ""), plain, listed), nil
 }
 
 // FindHeaders returns one header for each record of a manifest. A user who may not list ConfigMaps only gets
@@ -90,7 +90,7 @@ func (r *Reader) listManifest(ctx context.Context, manifest, qualifier string) (
 	if qualifier == "" {
 		return nil, nil
 	}
-	at := r.store.Home.newAddress(manifest, qualifier, chooseOwnName(manifest, qualifier, r.wanted.Has))
+	at := r.store.RecordNamespace.newAddress(manifest, qualifier, chooseOwnName(manifest, qualifier, r.wanted.Has))
 	g, err := r.readGroup(ctx, at.name)
 	if err == nil && g.manifest == manifest && g.records[qualifier] != nil {
 		return []Header{g.open(at).Header()}, nil
@@ -117,7 +117,7 @@ func (r *Reader) probeName(ctx context.Context, at Address) (exists bool, err er
 	probe := map[string]any{
 		"apiVersion": "v1",
 		"kind":       "ConfigMap",
-		"metadata":   map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()},
+		"metadata":   map[string]any{"name": StateName(at.name), "namespace": r.store.RecordNamespace.String()},
 	}
 	client := labels.wrap(r.store.Client, nil)
 	_, err = client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
@@ -185,7 +185,7 @@ func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) 
 
 // AtOwnName returns an empty record for the same environment under a free name. r is a result of Find.
 func (r *Record) AtOwnName() *Record {
-	at := r.Home.newAddress(r.Manifest, r.Qualifier, r.ownName)
+	at := r.RecordNamespace.newAddress(r.Manifest, r.Qualifier, r.ownName)
 	return r.reopen(newEmptyGroup(at), at)
 }
 

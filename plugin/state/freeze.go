@@ -93,7 +93,7 @@ func (s *Store) SetFreeze(ctx context.Context, rec *Record, f *Freeze) (err erro
 }
 
 func (s *Store) writeFreeze(ctx context.Context, rec *Record, f *Freeze) error {
-	u, err := s.Client.Get(ctx, configMaps(), rec.Home.String(), rec.configMap)
+	u, err := s.Client.Get(ctx, configMaps(), rec.RecordNamespace.String(), rec.configMap)
 	if err != nil {
 		return err
 	}

@@ -104,7 +104,7 @@ func readMembers(shards []*shard) map[string]map[string]string {
 
 func newEmptyGroup(at Address) *group {
 	d, _ := newDraft(at.Name(), nil)
-	g := (&Store{Home: at.Home}).newGroup(newRecord(d, nil), d, storedBodies{})
+	g := (&Store{RecordNamespace: at.RecordNamespace}).newGroup(newRecord(d, nil), d, storedBodies{})
 	g.manifest = at.Manifest
 	return g
 }
@@ -112,13 +112,13 @@ func newEmptyGroup(at Address) *group {
 // newGroup divides the content of a name's objects into records.
 func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 	g := &group{manifest: d.manifest, records: map[string]*Record{}, blank: Record{
-		Home:      s.Home,
-		Project:   whole.Project,
-		Labels:    whole.Labels,
-		Damaged:   whole.Damaged,
-		PartBytes: whole.PartBytes,
-		revision:  whole.revision,
-		configMap: whole.configMap,
+		RecordNamespace: s.RecordNamespace,
+		Project:         whole.Project,
+		Labels:          whole.Labels,
+		Damaged:         whole.Damaged,
+		PartBytes:       whole.PartBytes,
+		revision:        whole.revision,
+		configMap:       whole.configMap,
 	}}
 	if !whole.Exists {
 		return g
@@ -139,7 +139,7 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 		rec.Freeze = readFreeze(d.first(), qualifier)
 		rec.Manifest = g.manifest
 		rec.Qualifier = qualifier
-		rec.name = s.Home.newAddress(g.manifest, "", d.manifest).name
+		rec.name = s.RecordNamespace.newAddress(g.manifest, "", d.manifest).name
 		for i := range rec.Entries {
 			rec.Entries[i].Key.Manifest = g.manifest
 			rec.Entries[i].environments = nil

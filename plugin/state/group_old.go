@@ -22,11 +22,11 @@ func assign(entries map[string][]Entry, unassigned []Entry, whole *Record, known
 		return run.Environment != known[0] && !run.RecordOnly
 	})
 	users := map[string]sets.Set[string]{}
-	homes := map[string]string{}
+	defaultNamespaces := map[string]string{}
 	for environment := range sets.KeySet(entries).Insert(known...).Delete("") {
 		used := collectNamespaces(entries[environment])
-		homes[environment] = cmp.Or(declared[environment], findOnly(used))
-		for namespace := range used.Insert(homes[environment]).Delete("") {
+		defaultNamespaces[environment] = cmp.Or(declared[environment], findOnly(used))
+		for namespace := range used.Insert(defaultNamespaces[environment]).Delete("") {
 			users[namespace] = users[namespace].Union(sets.New(environment))
 		}
 	}
@@ -40,7 +40,7 @@ func assign(entries map[string][]Entry, unassigned []Entry, whole *Record, known
 		switch {
 		case isAlone && !isOfOriginalTool:
 			owner = known[0]
-		case hasStranger && homes[owner] != e.Key.Namespace:
+		case hasStranger && defaultNamespaces[owner] != e.Key.Namespace:
 			owner = ""
 		}
 		entries[owner] = append(entries[owner], e)

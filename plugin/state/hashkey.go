@@ -29,22 +29,22 @@ var ErrNoHashKey = errors.New(HashKeyName + " does not exist")
 //
 // Without create a missing key is ErrNoHashKey.
 func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
-	u, err := s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
+	u, err := s.Client.Get(ctx, secrets(), s.RecordNamespace.String(), HashKeyName)
 	switch {
 	case err == nil:
 		return readHashKey(u)
 	case !apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("reading the key for hashes of Secrets: %w", err)
 	case !create:
-		return nil, fmt.Errorf("%s %s/%w", secrets().GVK.Kind, s.Home, ErrNoHashKey)
+		return nil, fmt.Errorf("%s %s/%w", secrets().GVK.Kind, s.RecordNamespace, ErrNoHashKey)
 	}
 	key := make([]byte, hashKeySize)
 	if _, err := io.ReadFull(s.rand(), key); err != nil {
 		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
-	_, _, err = s.Home.create(ctx, s.Client, secrets(), s.hashKeyBody(key))
+	_, _, err = s.RecordNamespace.create(ctx, s.Client, secrets(), s.hashKeyBody(key))
 	if apierrors.IsAlreadyExists(err) {
-		u, err = s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
+		u, err = s.Client.Get(ctx, secrets(), s.RecordNamespace.String(), HashKeyName)
 		if err == nil {
 			return readHashKey(u)
 		}
@@ -66,7 +66,7 @@ func (s *Store) hashKeyBody(key []byte) map[string]any {
 	return map[string]any{
 		"apiVersion": "v1",
 		"kind":       "Secret",
-		"metadata":   map[string]any{"name": HashKeyName, "namespace": s.Home.String()},
+		"metadata":   map[string]any{"name": HashKeyName, "namespace": s.RecordNamespace.String()},
 		"immutable":  true,
 		"data":       map[string]any{hashKeyData: base64.StdEncoding.EncodeToString(key)},
 	}

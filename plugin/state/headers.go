@@ -46,20 +46,20 @@ func (r *Record) Header() Header {
 
 // listHeaders returns the headers of all records in the cluster, sorted. It sends one request.
 func (s *Store) listHeaders(ctx context.Context) ([]Header, error) {
-	options := cluster.ListOptions{Namespace: s.Home.String(), MetadataOnly: true}
-	if s.Home != "" { // only records of the original tool lack the label
+	options := cluster.ListOptions{Namespace: s.RecordNamespace.String(), MetadataOnly: true}
+	if s.RecordNamespace != "" { // only records of the original tool lack the label
 		options.LabelSelector = ParentIDLabel
 	}
 	list, err := s.Client.List(ctx, configMaps(), options)
 	if err != nil {
 		return nil, fmt.Errorf("listing records: %w", err)
 	}
-	return s.Home.readHeaders(list), nil
+	return s.RecordNamespace.readHeaders(list), nil
 }
 
-// ListOtherHomes returns the headers of the records outside the store's Home, with one request. It looks in one
-// namespace, or in all if namespace is empty.
-func (s *Store) ListOtherHomes(ctx context.Context, namespace string) ([]Header, error) {
+// ListOtherNamespaces returns the headers of the records outside the store's RecordNamespace, with one request. It
+// looks in one namespace, or in all if namespace is empty.
+func (s *Store) ListOtherNamespaces(ctx context.Context, namespace string) ([]Header, error) {
 	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{
 		Namespace:     namespace,
 		LabelSelector: ParentIDLabel,
@@ -68,27 +68,27 @@ func (s *Store) ListOtherHomes(ctx context.Context, namespace string) ([]Header,
 	if err != nil {
 		return nil, fmt.Errorf("list the records in other namespaces: %w", err)
 	}
-	byHome := map[Home][]*unstructured.Unstructured{}
+	byNamespace := map[RecordNamespace][]*unstructured.Unstructured{}
 	for _, u := range list {
-		home := NewHome(u.GetNamespace())
-		byHome[home] = append(byHome[home], u)
+		recordNamespace := NewRecordNamespace(u.GetNamespace())
+		byNamespace[recordNamespace] = append(byNamespace[recordNamespace], u)
 	}
-	delete(byHome, s.Home)
+	delete(byNamespace, s.RecordNamespace)
 	var all []Header
-	for _, home := range slices.Sorted(maps.Keys(byHome)) {
-		all = append(all, home.readHeaders(byHome[home])...)
+	for _, recordNamespace := range slices.Sorted(maps.Keys(byNamespace)) {
+		all = append(all, recordNamespace.readHeaders(byNamespace[recordNamespace])...)
 	}
 	return all, nil
 }
 
 // readHeaders returns the sorted headers in the ConfigMaps of one namespace.
-func (h Home) readHeaders(list []*unstructured.Unstructured) []Header {
+func (n RecordNamespace) readHeaders(list []*unstructured.Unstructured) []Header {
 	var all []Header
 	for name, parts := range sortByRecord(list) {
 		first := parts[0]
 		manifest := cmp.Or(first.GetAnnotations()[AnnotationRecordOf], name)
 		for _, qualifier := range listEnvironments(first) {
-			all = append(all, newHeader(h.newAddress(manifest, qualifier, name), first))
+			all = append(all, newHeader(n.newAddress(manifest, qualifier, name), first))
 		}
 	}
 	slices.SortFunc(all, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
@@ -110,8 +110,8 @@ func newHeader(at Address, first *unstructured.Unstructured) Header {
 	if text != "" {
 		h.Namespaces = strings.Split(text, ",")
 	}
-	if at.Home != "" || h.DefaultNamespace == Namespace { // the annotation omits the record's own namespace
-		h.Namespaces = append(h.Namespaces, at.Home.String())
+	if at.RecordNamespace != "" || h.DefaultNamespace == Namespace { // the annotation omits the record's own namespace
+		h.Namespaces = append(h.Namespaces, at.RecordNamespace.String())
 	}
 	return h
 }

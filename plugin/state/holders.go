@@ -24,7 +24,7 @@ type Holder struct {
 // value can't be read count too. own are the records of the caller. It costs one list, and a read for
 // each of their manifests that an older version has written last.
 func (s *Store) Holders(ctx context.Context, own []Address) (map[object.Ref][]Holder, error) {
-	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: s.Home.String()})
+	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: s.RecordNamespace.String()})
 	if err != nil {
 		return nil, fmt.Errorf("reading all records: %w", err)
 	}

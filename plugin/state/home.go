@@ -12,67 +12,67 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Home is the namespace in which records are stored. The zero value means Namespace. Everyone who may
+// RecordNamespace is the namespace in which records are stored. The zero value means Namespace. Everyone who may
 // edit another namespace can write the records there, so they may only list objects of that namespace.
-type Home string
+type RecordNamespace string
 
-// NewHome returns the Home for a namespace, which may be empty.
-func NewHome(namespace string) Home {
+// NewRecordNamespace converts the name of a namespace, which may be empty.
+func NewRecordNamespace(namespace string) RecordNamespace {
 	if namespace == Namespace {
 		return ""
 	}
-	return Home(namespace)
+	return RecordNamespace(namespace)
 }
 
 // String returns the namespace.
-func (h Home) String() string { return cmp.Or(string(h), Namespace) }
+func (n RecordNamespace) String() string { return cmp.Or(string(n), Namespace) }
 
 // explain adds the way out for a user who may not use the default namespace.
-func (h Home) explain(err error) error {
-	if h != "" || !apierrors.IsForbidden(err) {
+func (n RecordNamespace) explain(err error) error {
+	if n != "" || !apierrors.IsForbidden(err) {
 		return err
 	}
-	return fmt.Errorf("%w\n%s", err, HomeAdvice)
+	return fmt.Errorf("%w\n%s", err, RecordNamespaceAdvice)
 }
 
-// HomeAdvice is for a user without rights in Namespace.
-const HomeAdvice = "to keep records in a namespace that you may edit, use --record-namespace"
+// RecordNamespaceAdvice is for a user without rights in Namespace.
+const RecordNamespaceAdvice = "to keep records in a namespace that you may edit, use --record-namespace"
 
 // At returns a store for the records in another namespace.
-func (s *Store) At(home Home) *Store {
+func (s *Store) At(recordNamespace RecordNamespace) *Store {
 	return &Store{
-		Client:       s.Client,
-		Home:         home,
-		FindMapping:  s.FindMapping,
-		Identity:     s.Identity,
-		Clock:        s.Clock,
-		Rand:         s.Rand,
-		Wait:         s.Wait,
-		LazyBodies:   s.LazyBodies,
-		OnWait:       s.OnWait,
-		DescribeLock: s.DescribeLock,
-		FileLabels:   s.FileLabels,
-		Namespaces:   s.Namespaces,
-		IsPreview:    s.IsPreview,
+		Client:          s.Client,
+		RecordNamespace: recordNamespace,
+		FindMapping:     s.FindMapping,
+		Identity:        s.Identity,
+		Clock:           s.Clock,
+		Rand:            s.Rand,
+		Wait:            s.Wait,
+		LazyBodies:      s.LazyBodies,
+		OnWait:          s.OnWait,
+		DescribeLock:    s.DescribeLock,
+		FileLabels:      s.FileLabels,
+		Namespaces:      s.Namespaces,
+		IsPreview:       s.IsPreview,
 	}
 }
 
-// OutsideError reports an object that a record in its Home must not list.
+// OutsideError reports an object that a record in its RecordNamespace must not list.
 type OutsideError struct {
-	Home   Home
-	Object object.Ref
+	RecordNamespace RecordNamespace
+	Object          object.Ref
 }
 
 // Error names the object.
 func (e *OutsideError) Error() string {
 	return fmt.Sprintf("a record in namespace %s may only list objects of that namespace, but %s isn't in it",
-		e.Home, e.Object)
+		e.RecordNamespace, e.Object)
 }
 
-// CheckInside returns an *OutsideError for an object outside the Home. The namespace in a reference proves
+// CheckInside returns an *OutsideError for an object outside the RecordNamespace. The namespace in a reference proves
 // nothing, since the server ignores it for a cluster-scoped kind.
 func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
-	if s.Home == "" {
+	if s.RecordNamespace == "" {
 		return nil
 	}
 	for _, ref := range refs {
@@ -81,8 +81,8 @@ func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
 		if err != nil && !isUnserved {
 			return err
 		}
-		if ref.Namespace != s.Home.String() || (err == nil && !m.Namespaced) {
-			return &OutsideError{s.Home, ref}
+		if ref.Namespace != s.RecordNamespace.String() || (err == nil && !m.Namespaced) {
+			return &OutsideError{s.RecordNamespace, ref}
 		}
 	}
 	return nil
@@ -90,7 +90,7 @@ func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
 
 // CheckEntries calls CheckInside for the keys and the bodies of entries.
 func (s *Store) CheckEntries(ctx context.Context, entries []Entry) error {
-	if s.Home == "" {
+	if s.RecordNamespace == "" {
 		return nil
 	}
 	var refs []object.Ref

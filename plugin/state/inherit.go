@@ -26,7 +26,7 @@ func (s *Session) Inherit(old *Record) {
 	s.inherited = from.LastRun
 	s.touched = true
 	s.inheritedFreeze = old.Freeze
-	if old.Home == s.record.Home { // a record must not make a run change one in another namespace
+	if old.RecordNamespace == s.record.RecordNamespace { // a record must not make a run change one in another namespace
 		s.oldCopy = &OldCopy{old.Manifest, old.Qualifier, old.name, old.LastRun.Time}
 	}
 	s.mu.Unlock()

@@ -42,7 +42,7 @@ func readLabels(first *unstructured.Unstructured) Labels {
 
 // WithLabels returns a store that labels the objects that it writes.
 func (s *Store) WithLabels(labels Labels) *Store {
-	labeled := s.At(s.Home)
+	labeled := s.At(s.RecordNamespace)
 	labeled.Client = labels.wrap(s.Client, nil)
 	return labeled
 }

@@ -67,7 +67,7 @@ func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string
 		"leaseTransitions": int64(0),
 	}
 	meta := map[string]any{
-		"name": LockName(l.manifest), "namespace": l.address.Home.String(),
+		"name": LockName(l.manifest), "namespace": l.address.RecordNamespace.String(),
 		"annotations": map[string]any{AnnotationManifest: l.manifest, AnnotationSession: l.session},
 	}
 	if found != nil {
@@ -234,7 +234,7 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 // findConflict finds the reason for a version conflict. Either the response to an earlier write of
 // this run was lost, or another user took over or removed the lock.
 func (l *lease) findConflict(ctx context.Context) (*unstructured.Unstructured, error) {
-	u, err := l.client.Get(ctx, leases(), l.address.Home.String(), LockName(l.manifest))
+	u, err := l.client.Get(ctx, leases(), l.address.RecordNamespace.String(), LockName(l.manifest))
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, l.lose("a user who unlocked it")
@@ -316,7 +316,7 @@ func (l *lease) remove(ctx context.Context, live *unstructured.Unstructured) err
 	if l.heir.IsAccepted {
 		return l.handOver(ctx, live)
 	}
-	return l.client.Delete(ctx, leases(), l.address.Home.String(), LockName(l.manifest), cluster.DeleteOptions{
+	return l.client.Delete(ctx, leases(), l.address.RecordNamespace.String(), LockName(l.manifest), cluster.DeleteOptions{
 		UID:             live.GetUID(),
 		ResourceVersion: live.GetResourceVersion(),
 	})

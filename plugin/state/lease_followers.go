@@ -97,7 +97,7 @@ func (l *lease) confirmFollowers(ctx context.Context) {
 
 	ctx, cancel := context.WithTimeout(ctx, maxUnconfirmedTime-renewEvery)
 	defer cancel()
-	listed, err := l.client.List(ctx, leases(), cluster.ListOptions{Namespace: l.address.Home.String(), MetadataOnly: true})
+	listed, err := l.client.List(ctx, leases(), cluster.ListOptions{Namespace: l.address.RecordNamespace.String(), MetadataOnly: true})
 	if apierrors.IsForbidden(err) {
 		l.resign()
 	}
@@ -149,7 +149,7 @@ func (s *Store) readLeader(ctx context.Context, follower *unstructured.Unstructu
 	if !found {
 		return leaderState{}
 	}
-	u, err := s.Client.Get(ctx, leases(), s.Home.String(), ref.name)
+	u, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), ref.name)
 	if err != nil {
 		return leaderState{isKnown: apierrors.IsNotFound(err)}
 	}

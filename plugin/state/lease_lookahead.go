@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// ahead holds the observations of Leases that the run acquires later.
-type ahead struct {
+// leaseLookahead holds the observations of Leases that the run acquires later.
+type leaseLookahead struct {
 	mu       sync.Mutex
 	expected []string
 	seen     map[string]*watchedLease
@@ -17,14 +17,14 @@ type ahead struct {
 // a Lease for each of its manifests. While Begin waits for the first of them to expire, it also
 // watches the others. So the run waits for one TTL, not for one per manifest.
 func (s *Store) Expect(manifests ...string) {
-	s.ahead.mu.Lock()
-	defer s.ahead.mu.Unlock()
-	s.ahead.expected = slices.Clone(manifests)
-	s.ahead.seen = map[string]*watchedLease{}
+	s.leaseLookahead.mu.Lock()
+	defer s.leaseLookahead.mu.Unlock()
+	s.leaseLookahead.expected = slices.Clone(manifests)
+	s.leaseLookahead.seen = map[string]*watchedLease{}
 }
 
 // watchedLease returns the observations of a manifest's Lease so far. The wait for it starts now.
-func (a *ahead) watchedLease(manifest string) *watchedLease {
+func (a *leaseLookahead) watchedLease(manifest string) *watchedLease {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	w := a.seen[manifest]
@@ -38,18 +38,18 @@ func (a *ahead) watchedLease(manifest string) *watchedLease {
 // readAhead reads the Leases that the run takes later. Errors don't matter here: Begin reads the
 // Lease again.
 func (s *Store) readAhead(ctx context.Context, present string) {
-	s.ahead.mu.Lock()
-	defer s.ahead.mu.Unlock()
-	for _, manifest := range s.ahead.expected {
-		if manifest == present || s.ahead.seen[manifest] != nil {
+	s.leaseLookahead.mu.Lock()
+	defer s.leaseLookahead.mu.Unlock()
+	for _, manifest := range s.leaseLookahead.expected {
+		if manifest == present || s.leaseLookahead.seen[manifest] != nil {
 			continue
 		}
-		u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(manifest))
+		u, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), LockName(manifest))
 		if err != nil {
 			continue
 		}
 		w := &watchedLease{}
 		s.observe(ctx, w, u)
-		s.ahead.seen[manifest] = w
+		s.leaseLookahead.seen[manifest] = w
 	}
 }

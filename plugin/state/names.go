@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// Namespace is the default Home of the objects of this package.
+	// Namespace is the default RecordNamespace of the objects of this package.
 	Namespace = "tazuna"
 
 	statePrefix = "tazuna-state-"

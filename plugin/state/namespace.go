@@ -12,14 +12,14 @@ import (
 
 // create creates an object in the namespace of the records. If the default one is missing, create
 // adds it first and returns createdNamespace.
-func (h Home) create(
+func (n RecordNamespace) create(
 	ctx context.Context, client Client, m cluster.Mapping, body map[string]any,
 ) (u *unstructured.Unstructured, createdNamespace bool, err error) {
 	u, err = client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
-	if !apierrors.IsNotFound(err) || h != "" {
+	if !apierrors.IsNotFound(err) || n != "" {
 		return u, false, err
 	}
-	if err := h.createNamespace(ctx, client); err != nil {
+	if err := n.createNamespace(ctx, client); err != nil {
 		return nil, false, err
 	}
 	u, err = client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
@@ -27,7 +27,7 @@ func (h Home) create(
 }
 
 // createNamespace creates the namespace, unless another run is faster.
-func (h Home) createNamespace(ctx context.Context, client Client) error {
+func (n RecordNamespace) createNamespace(ctx context.Context, client Client) error {
 	body := map[string]any{
 		"apiVersion": "v1",
 		"kind":       "Namespace",
@@ -38,5 +38,5 @@ func (h Home) createNamespace(ctx context.Context, client Client) error {
 		return nil
 	}
 	return fmt.Errorf("records are kept in namespace %q, which does not exist and could not be created. "+
-		"Let an administrator create it once: %w", Namespace, h.explain(err))
+		"Let an administrator create it once: %w", Namespace, n.explain(err))
 }

@@ -14,8 +14,8 @@ import (
 // minPartBytes is the smallest size that the parts of a record shrink to.
 const minPartBytes = 16 << 10
 
-// errShrunk means that a part was refused as too large, and the draft now has smaller ones.
-var errShrunk = errors.New("the parts of the record were made smaller")
+// errRetryWithSmallerParts means that a part was refused as too large, and the draft now has smaller ones.
+var errRetryWithSmallerParts = errors.New("the parts of the record were made smaller")
 
 // readPartSize limits the parts to the size that an earlier run has noted. It ignores an invalid
 // size, since the next refusal finds a new one.

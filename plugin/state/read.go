@@ -42,7 +42,7 @@ func (s *Store) read(ctx context.Context, name string) (*group, *draft, []bodyPa
 	g.mayHaveNewerBodies = lacksBodies
 	for _, rec := range g.records {
 		if err := s.CheckEntries(ctx, rec.Entries); err != nil {
-			return nil, nil, nil, fmt.Errorf("reading ConfigMap %s/%s: %w", s.Home, whole.configMap, err)
+			return nil, nil, nil, fmt.Errorf("reading ConfigMap %s/%s: %w", s.RecordNamespace, whole.configMap, err)
 		}
 	}
 	return g, d, bodies.parts, nil
@@ -64,7 +64,7 @@ func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, erro
 	shards := []*shard{readShard(0, first)}
 	for i := 1; i < count; i++ {
 		next := newShard(manifest, i)
-		u, err := s.Client.Get(ctx, configMaps(), s.Home.String(), next.name)
+		u, err := s.Client.Get(ctx, configMaps(), s.RecordNamespace.String(), next.name)
 		switch {
 		case apierrors.IsNotFound(err):
 			next.missing = true
@@ -80,21 +80,21 @@ func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, erro
 
 // readFirst reads the first ConfigMap. It returns nil if the ConfigMap is missing.
 func (s *Store) readFirst(ctx context.Context, manifest string) (*unstructured.Unstructured, error) {
-	u, err := s.Client.Get(ctx, configMaps(), s.Home.String(), StateName(manifest))
+	u, err := s.Client.Get(ctx, configMaps(), s.RecordNamespace.String(), StateName(manifest))
 	old := originalName(manifest)
 	if apierrors.IsNotFound(err) && old != "" {
-		u, err = s.Client.Get(ctx, configMaps(), s.Home.String(), old)
+		u, err = s.Client.Get(ctx, configMaps(), s.RecordNamespace.String(), old)
 	}
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the record of manifest %q: %w", manifest, s.Home.explain(err))
+		return nil, fmt.Errorf("reading the record of manifest %q: %w", manifest, s.RecordNamespace.explain(err))
 	}
 	owner := u.GetAnnotations()[AnnotationManifest]
 	if owner != "" && owner != manifest {
 		return nil, fmt.Errorf("reading the record of manifest %q: ConfigMap %s/%s belongs to manifest %q; "+
-			"rename one of the two manifests", manifest, s.Home.String(), u.GetName(), owner)
+			"rename one of the two manifests", manifest, s.RecordNamespace.String(), u.GetName(), owner)
 	}
 	return u, checkDefaultNamespace(u)
 }
@@ -106,7 +106,7 @@ func checkDefaultNamespace(first *unstructured.Unstructured) error {
 		return nil
 	}
 	return fmt.Errorf("%s %s/%s: annotation %s: wanted the name of a namespace, found %q; remove the annotation and use -n NAMESPACE",
-		first.GetKind(), NewHome(first.GetNamespace()), first.GetName(), AnnotationDefaultNamespace, text)
+		first.GetKind(), NewRecordNamespace(first.GetNamespace()), first.GetName(), AnnotationDefaultNamespace, text)
 }
 
 // shardCount reads the number of ConfigMaps, or Secrets, that a record consists of.
@@ -118,7 +118,7 @@ func shardCount(first *unstructured.Unstructured) (int, error) {
 	count, err := strconv.Atoi(text)
 	if err != nil || count < 1 || count > maxShards {
 		return 0, fmt.Errorf("%s %s/%s: annotation %s: wanted a number from 1 to %d, found %q; set it to the number of parts (%[3]s, %[3]s.1, …), or remove it if there is only one",
-			first.GetKind(), NewHome(first.GetNamespace()), first.GetName(), AnnotationShards, maxShards, text)
+			first.GetKind(), NewRecordNamespace(first.GetNamespace()), first.GetName(), AnnotationShards, maxShards, text)
 	}
 	return count, nil
 }
@@ -141,9 +141,9 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	}
 	first := l.shards[0]
 	rec.configMap = first.name
-	rec.Home = NewHome(first.live.GetNamespace())
+	rec.RecordNamespace = NewRecordNamespace(first.live.GetNamespace())
 	for i := range damaged {
-		damaged[i].Home = rec.Home
+		damaged[i].RecordNamespace = rec.RecordNamespace
 	}
 	rec.IsInstallation = first.annotation(AnnotationInstallation) == "true"
 	rec.Source = first.annotation(AnnotationSource)
@@ -163,7 +163,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 		meta, err := parseMetadata(value)
 		if err != nil {
 			rec.Notes = append(rec.Notes, fmt.Sprintf("time and commit of the last sync are not known: ConfigMap %s/%s, "+
-				"key %s: %v", rec.Home, first.name, metadataKey, err))
+				"key %s: %v", rec.RecordNamespace, first.name, metadataKey, err))
 		}
 		rec.Metadata = meta
 	}

@@ -40,7 +40,7 @@ type Reader struct {
 
 // NewReader returns a Reader that has read nothing yet.
 func (s *Store) NewReader() *Reader {
-	return &Reader{store: s.At(s.Home)}
+	return &Reader{store: s.At(s.RecordNamespace)}
 }
 
 // List returns the headers of all records in the cluster, sorted by manifest and environment.
@@ -65,17 +65,17 @@ func (r *Reader) ListAhead(ctx context.Context) {
 // Manifests returns the sorted names of all manifests with a record in the cluster.
 func (r *Reader) Manifests(ctx context.Context) ([]string, error) {
 	_, err := r.List(ctx)
-	return slices.Sorted(maps.Keys(r.byManifest)), r.store.Home.explain(err)
+	return slices.Sorted(maps.Keys(r.byManifest)), r.store.RecordNamespace.explain(err)
 }
 
 // Read does the same as [Store.Read].
 func (r *Reader) Read(ctx context.Context, at Address) (*Record, error) {
-	at.Home = r.store.Home
+	at.RecordNamespace = r.store.RecordNamespace
 	g, err := r.readGroup(ctx, at.Name())
 	switch {
 	case apierrors.IsForbidden(err) && at.Qualifier != "":
 		return nil, fmt.Errorf("%w\nfor environment %s of manifest %s, the user's Role in namespace %s needs these rules:\n%s",
-			err, at.Qualifier, at.Manifest, at.Home, at.FormatRoleRules())
+			err, at.Qualifier, at.Manifest, at.RecordNamespace, at.FormatRoleRules())
 	case err != nil:
 		return nil, err
 	case g.manifest != at.Manifest:
@@ -94,9 +94,9 @@ func (s *Store) readTogether(ctx context.Context, name string) (*group, error) {
 	if err := ValidateManifest(name); err != nil {
 		return nil, err
 	}
-	early := readSecretsEarly(ctx, s.Client, s.Home, []string{BodiesName(name)})
+	early := readSecretsEarly(ctx, s.Client, s.RecordNamespace, []string{BodiesName(name)})
 	defer early.discardUnused()
-	store := s.At(s.Home)
+	store := s.At(s.RecordNamespace)
 	store.Client = early
 	g, _, _, err := store.read(ctx, name)
 	if err != nil {
@@ -133,7 +133,7 @@ func (r *Reader) ReadAhead(ctx context.Context, manifests []string, qualifier st
 
 // isWorthListing reports whether lists of all records are cheaper than reading the wanted ones.
 func (r *Reader) isWorthListing(ctx context.Context) bool {
-	if len(r.wanted) < minListedRecords || r.store.Home != "" { // such a namespace has other Secrets too
+	if len(r.wanted) < minListedRecords || r.store.RecordNamespace != "" { // such a namespace has other Secrets too
 		return false
 	}
 	_, err := r.List(ctx)

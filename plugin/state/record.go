@@ -13,8 +13,8 @@ import (
 // Record lists the objects that a manifest has installed in one environment. It doesn't change after it
 // was read from the cluster.
 type Record struct {
-	Manifest string
-	Home     Home
+	Manifest        string
+	RecordNamespace RecordNamespace
 	// Freeze is nil unless a user has stopped deployments.
 	Freeze *Freeze
 	// Qualifier is that of the Address. If it is empty, IsUnclear may be set: older versions have then left the
@@ -90,7 +90,7 @@ type Record struct {
 
 // Address returns the address at which the record is read and written.
 func (r *Record) Address() Address {
-	return Address{r.Manifest, r.Qualifier, r.name, r.succession, r.Home}
+	return Address{r.Manifest, r.Qualifier, r.name, r.succession, r.RecordNamespace}
 }
 
 // Namespaces returns the namespaces of the objects, sorted.

@@ -97,7 +97,7 @@ func (s *Session) holdLock(ctx context.Context) error {
 // saveConfigMaps writes the changed shards. It starts again with smaller ones if a proxy refuses one.
 func (s *Session) saveConfigMaps(ctx context.Context, result string) error {
 	err := s.saveShards(ctx, result)
-	for errors.Is(err, errShrunk) { // ends at minPartBytes
+	for errors.Is(err, errRetryWithSmallerParts) { // ends at minPartBytes
 		err = s.saveShards(ctx, result)
 	}
 	if err != nil {
@@ -169,7 +169,7 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 			sh.dirty = true
 			if apierrors.IsRequestEntityTooLargeError(err) && s.draft.shrink(sh.cost) {
 				s.draft.split()
-				err = errShrunk
+				err = errRetryWithSmallerParts
 			}
 			s.mu.Unlock()
 			return err
@@ -184,7 +184,7 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 // send makes the request.
 func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*unstructured.Unstructured, error) {
 	if isNew {
-		u, _, err := s.store.Home.create(ctx, s.store.Client, configMaps(), body)
+		u, _, err := s.store.RecordNamespace.create(ctx, s.store.Client, configMaps(), body)
 		return u, err
 	}
 	return s.store.Client.Update(ctx, configMaps(), body, cluster.WriteOptions{Manager: fieldManager})
@@ -197,9 +197,9 @@ func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*u
 func (s *Session) resolveConflict(
 	ctx context.Context, sh *shard, sent map[string]string,
 ) (*unstructured.Unstructured, error) {
-	u, err := s.store.Client.Get(ctx, configMaps(), s.store.Home.String(), sh.name)
+	u, err := s.store.Client.Get(ctx, configMaps(), s.store.RecordNamespace.String(), sh.name)
 	if apierrors.IsNotFound(err) {
-		return nil, s.store.Home.movedError(s.draft.manifest, sh, nil)
+		return nil, s.store.RecordNamespace.movedError(s.draft.manifest, sh, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -220,14 +220,14 @@ func (s *Session) resolveConflict(
 		s.draft.merge(sh, found)
 		return nil, nil
 	}
-	return nil, s.store.Home.movedError(s.draft.manifest, sh, u)
+	return nil, s.store.RecordNamespace.movedError(s.draft.manifest, sh, u)
 }
 
 // render returns the ConfigMap to send. It keeps labels and annotations of other tools.
 func (s *Session) render(sh *shard, result string) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap",
-		"metadata": map[string]any{"name": sh.name, "namespace": s.store.Home.String()},
+		"metadata": map[string]any{"name": sh.name, "namespace": s.store.RecordNamespace.String()},
 	}}
 	if sh.live != nil {
 		u = sh.live.DeepCopy()
@@ -326,7 +326,7 @@ func (s *Session) describeRecord(sh *shard, result string, labels, annotations m
 	set(AnnotationHiddenValues, hidden, hidden != "")
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
-	id, parent := s.store.Home.parentMetadata(sh.name, s.store.Identity.ToolVersion, s.draft.keys())
+	id, parent := s.store.RecordNamespace.parentMetadata(sh.name, s.store.Identity.ToolVersion, s.draft.keys())
 	for _, name := range []string{ToolingAnnotation, GroupKindsAnnotation, NamespacesAnnotation} {
 		value, wanted := parent[name]
 		set(name, value, wanted)

@@ -82,7 +82,7 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	first := s.draft.first()
 	if g.manifest != at.Manifest {
 		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name",
-			s.store.Home.String(), first.name, g.manifest)
+			s.store.RecordNamespace.String(), first.name, g.manifest)
 	}
 	s.savedRenderings = rec.Renderings
 	s.metadata = rec.Metadata
@@ -93,7 +93,7 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
 	}
 	s.loadEntries()
-	return s.store.Home.checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
+	return s.store.RecordNamespace.checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
 }
 
 func (s *Session) loadEntries() {

@@ -17,9 +17,9 @@ import (
 // Store reads and writes the records of one cluster.
 type Store struct {
 	Client Client
-	// Home is the namespace of the records. FindMapping may only be nil for the default one.
-	Home        Home
-	FindMapping func(ctx context.Context, kind schema.GroupKind, version string) (cluster.Mapping, error)
+	// RecordNamespace is the namespace of the records. FindMapping may only be nil for the default one.
+	RecordNamespace RecordNamespace
+	FindMapping     func(ctx context.Context, kind schema.GroupKind, version string) (cluster.Mapping, error)
 	// IsPreview reports whether an environment is declared by a pattern. It may be nil.
 	IsPreview func(qualifier string) bool
 	// Identity names this process in the Lease and in the record.
@@ -47,8 +47,8 @@ type Store struct {
 	// Namespaces has the environments of the tazuna.yaml, each with its namespace or "". They assign the
 	// entries that older versions have stored without an environment.
 	Namespaces map[string]string
-	// ahead has the Leases that the run takes later, see Expect.
-	ahead ahead
+	// leaseLookahead has the Leases that the run takes later, see Expect.
+	leaseLookahead leaseLookahead
 }
 
 // Identity names the person and the process behind a run.

@@ -31,11 +31,11 @@ func (r *Record) FormerEnvironment() (qualifier string, isWhole, ok bool) {
 func (r *Record) TakeOver(old *Record) *Record { return r.succeed(old, nil) }
 
 // Continue is TakeOver for a new record whose files build the objects of old. It returns nil if they
-// don't. home is the namespace that the environment declares, or "".
+// don't. defaultNamespace is the one that the environment declares, or "".
 //
 // The files must build an object of old in each of its namespaces. But an older version may have mixed
 // environments in old. r then takes only the built objects, and those in its own namespace.
-func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record {
+func (r *Record) Continue(old *Record, built []object.Ref, defaultNamespace string) *Record {
 	objects := sets.New[object.Ref]()
 	matched := sets.New[string]()
 	used := sets.New[string]()
@@ -52,13 +52,13 @@ func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record 
 		return nil
 	case matched.IsSuperset(old.namespaces) && !old.IsUnclear:
 		return r.TakeOver(old)
-	case !old.MayMixEnvironments() || (!matched.IsSuperset(used) && !matched.Has(cmp.Or(home, "-"))):
+	case !old.MayMixEnvironments() || (!matched.IsSuperset(used) && !matched.Has(cmp.Or(defaultNamespace, "-"))):
 		return nil
 	}
-	home = cmp.Or(home, findOnly(used))
-	if len(old.group.findUsers(home)) == 1 {
+	defaultNamespace = cmp.Or(defaultNamespace, findOnly(used))
+	if len(old.group.findUsers(defaultNamespace)) == 1 {
 		for _, e := range old.Entries {
-			if e.Key.Namespace == home {
+			if e.Key.Namespace == defaultNamespace {
 				objects.Insert(e.Key.Ref())
 			}
 		}
@@ -84,7 +84,7 @@ func (r *Record) hasUnclearNeighbour() bool {
 }
 
 func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {
-	next := r.reopen(old.group, Address{r.Manifest, r.Qualifier, old.name, &succession{old.Qualifier, objects}, r.Home})
+	next := r.reopen(old.group, Address{r.Manifest, r.Qualifier, old.name, &succession{old.Qualifier, objects}, r.RecordNamespace})
 	next.Siblings = slice.Filter(r.Siblings, func(at Address) bool {
 		return at.Qualifier != old.Qualifier || next.group.records[old.Qualifier] != nil
 	})

@@ -15,7 +15,7 @@ func (s *Store) Holder(ctx context.Context, at Address) (Lock, bool, error) {
 	if err := ValidateManifest(at.Name()); err != nil {
 		return Lock{}, false, err
 	}
-	u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(at.Name()))
+	u, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), LockName(at.Name()))
 	if apierrors.IsNotFound(err) {
 		return Lock{}, false, nil
 	}
@@ -51,7 +51,7 @@ func (s *Store) Unlock(ctx context.Context, at Address, force bool) error {
 	if err := ValidateManifest(at.Name()); err != nil {
 		return err
 	}
-	u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(at.Name()))
+	u, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), LockName(at.Name()))
 	if err == nil && !force {
 		u, err = s.watchDead(ctx, at, u)
 	}
@@ -61,7 +61,7 @@ func (s *Store) Unlock(ctx context.Context, at Address, force bool) error {
 		if !force {
 			o.ResourceVersion = u.GetResourceVersion()
 		}
-		err = s.Client.Delete(ctx, leases(), s.Home.String(), LockName(at.Name()), o)
+		err = s.Client.Delete(ctx, leases(), s.RecordNamespace.String(), LockName(at.Name()), o)
 	}
 	switch {
 	case err == nil, apierrors.IsNotFound(err):
@@ -90,7 +90,7 @@ func (s *Store) watchDead(
 		if err := sleep(ctx, s.clock(), watched.pause()); err != nil {
 			return nil, err
 		}
-		next, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(at.Name()))
+		next, err := s.Client.Get(ctx, leases(), s.RecordNamespace.String(), LockName(at.Name()))
 		if apierrors.IsNotFound(err) {
 			return nil, nil
 		}

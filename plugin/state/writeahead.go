@@ -76,7 +76,7 @@ func (s *Session) isParent() bool {
 	if first.live == nil {
 		return false
 	}
-	labels, annotations := s.store.Home.parentMetadata(first.name, s.store.Identity.ToolVersion, s.draft.keys())
+	labels, annotations := s.store.RecordNamespace.parentMetadata(first.name, s.store.Identity.ToolVersion, s.draft.keys())
 	have := first.live.GetAnnotations()
 	for name, value := range annotations {
 		if name != ToolingAnnotation && have[name] != value {

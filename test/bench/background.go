@@ -32,7 +32,7 @@ type background struct {
 const controllerSocket = "s"
 
 // controller starts a packages controller, which writes only into its own directory.
-func (w *world) controller(kubeconfig string, drift time.Duration) (*background, error) {
+func (w *testbed) controller(kubeconfig string, drift time.Duration) (*background, error) {
 	dir := w.path("controller")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err

@@ -71,7 +71,7 @@
 // # Flow
 //
 // main.go starts the control plane and runs the groups. Each group_*.go lets programs work
-// (world.go, and background.go for a running controller), compares their cost with budgets (row.go)
+// (testbed.go, and background.go for a running controller), compares their cost with budgets (row.go)
 // and adds rows. table.go prints them.
 //
 // # Invariants

@@ -35,7 +35,7 @@ const indexEntry = `  - apiVersion: v2
 `
 
 // charts measures an unchanged diff of many charts from one repository. helmfile only renders them.
-func (w *world) charts(t *table) error {
+func (w *testbed) charts(t *table) error {
 	dir := w.path(chartsNamespace)
 	var indexes atomic.Int32
 	files := http.FileServer(http.Dir(filepath.Join(dir, "site")))
@@ -80,7 +80,7 @@ func (w *world) charts(t *table) error {
 }
 
 // publishCharts writes a repository to site in dir, and a tazuna.yaml and a helmfile for its charts.
-func (w *world) publishCharts(dir, address string) error {
+func (w *testbed) publishCharts(dir, address string) error {
 	const version = versionsOfChart - 1
 	var index, manifests, releases strings.Builder
 	for i := range chartsInRepository {

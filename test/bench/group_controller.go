@@ -68,7 +68,7 @@ spec:
 // applications measures a controller with a growing number of applications: until all of them are
 // ready, while nothing changes, and after a restart. The restart with one application shows the cost
 // that doesn't depend on their number.
-func (w *world) applications(t *table, sizes []int, during time.Duration) error {
+func (w *testbed) applications(t *table, sizes []int, during time.Duration) error {
 	if err := w.repository(); err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (w *world) applications(t *table, sizes []int, during time.Duration) error 
 }
 
 // grow starts a controller, adds applications, and measures it. The first application isn't measured.
-func (w *world) grow(t *table, relay *relay, from, to int, during time.Duration) error {
+func (w *testbed) grow(t *table, relay *relay, from, to int, during time.Duration) error {
 	b, err := w.controller(relay.kubeconfig, driftInterval)
 	if err != nil {
 		return err
@@ -113,7 +113,7 @@ func (w *world) grow(t *table, relay *relay, from, to int, during time.Duration)
 }
 
 // repository writes the package, its repository and the namespaces of the applications.
-func (w *world) repository() error {
+func (w *testbed) repository() error {
 	dir := w.path("small")
 	for name, text := range benchPackage {
 		path := filepath.Join(dir, filepath.FromSlash(name))
@@ -133,7 +133,7 @@ func (w *world) repository() error {
 }
 
 // becomeReady creates applications and waits until all are ready.
-func (w *world) becomeReady(t *table, b *background, relay *relay, from, to int) error {
+func (w *testbed) becomeReady(t *table, b *background, relay *relay, from, to int) error {
 	var text strings.Builder
 	for i := from; i < to; i++ {
 		fmt.Fprintf(&text, "---\napiVersion: deckhouse.io/v1alpha1\nkind: Application\nmetadata: {name: a-%05d, namespace: apps-%d}\n"+
@@ -173,7 +173,7 @@ func (w *world) becomeReady(t *table, b *background, relay *relay, from, to int)
 }
 
 // rest measures an idle controller.
-func (w *world) rest(t *table, b *background, n int, during time.Duration) error {
+func (w *testbed) rest(t *table, b *background, n int, during time.Duration) error {
 	time.Sleep(settled)
 	before, err := b.outcome()
 	if err != nil {
@@ -227,7 +227,7 @@ type spent struct {
 }
 
 // since returns the cost since before. The memory is the current value.
-func (w *world) since(b *background, before outcome, began time.Time) (s spent, err error) {
+func (w *testbed) since(b *background, before outcome, began time.Time) (s spent, err error) {
 	if s.outcome, err = b.outcome(); err != nil {
 		return s, err
 	}

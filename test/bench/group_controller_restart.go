@@ -23,7 +23,7 @@ type restart struct {
 
 // restart measures a new controller. It doesn't search for missing objects, because the number of
 // searches would depend on the speed of the machine.
-func (w *world) restart(relay *relay, n int) (restart, error) {
+func (w *testbed) restart(relay *relay, n int) (restart, error) {
 	if _, err := w.cp("requests", "--reset"); err != nil {
 		return restart{}, err
 	}
@@ -55,7 +55,7 @@ func (w *world) restart(relay *relay, n int) (restart, error) {
 }
 
 // awaitRuns waits until the controller answers and has run n applications.
-func (w *world) awaitRuns(b *background, n int) error {
+func (w *testbed) awaitRuns(b *background, n int) error {
 	return b.until("all applications have run", func() (bool, error) {
 		dump := tazuna("packages", "scheduler", "dump", "--socket", controllerSocket, "-o", "jsonpath={.nodes.*.state}")
 		dump.dir = b.dir

@@ -33,7 +33,7 @@ spec:
 `
 
 // effects measures the requests for effects, when every running application changes.
-func (w *world) effects(t *table) error {
+func (w *testbed) effects(t *table) error {
 	const namespace = "effects"
 	command := func(verb string, version int, flags ...string) command {
 		file := w.path(fmt.Sprintf("effects-%d.yaml", version))

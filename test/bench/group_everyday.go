@@ -80,7 +80,7 @@ func listEverydayTasks() []task {
 }
 
 // everyday measures the jobs of a pipeline: ten objects, one new image, no cache and a distant cluster.
-func (w *world) everyday(t *table, rounds int) error {
+func (w *testbed) everyday(t *table, rounds int) error {
 	if err := w.installEveryday(); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (w *world) everyday(t *table, rounds int) error {
 }
 
 // measureTasks runs the tasks in turns with a delay for each request, and adds a row for each.
-func (w *world) measureTasks(t *table, tasks []task, rounds int) error {
+func (w *testbed) measureTasks(t *table, tasks []task, rounds int) error {
 	delay := everydayDelay
 	if w.peers == noPeers {
 		delay = countingDelay
@@ -120,7 +120,7 @@ func (w *world) measureTasks(t *table, tasks []task, rounds int) error {
 }
 
 // installEveryday writes the charts 1 and 2, which differ in one tag, and installs the first with each program.
-func (w *world) installEveryday() error {
+func (w *testbed) installEveryday() error {
 	dir := w.path("everyday")
 	for _, tag := range []string{"1", "2"} {
 		if err := os.MkdirAll(filepath.Join(dir, tag, "templates"), 0o700); err != nil {
@@ -145,7 +145,7 @@ func (w *world) installEveryday() error {
 }
 
 // runJob adds a run to a job.
-func (w *world) runJob(j *job, delay time.Duration) error {
+func (w *testbed) runJob(j *job, delay time.Duration) error {
 	home, err := os.MkdirTemp(w.dir, "job-")
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ for i in $(seq 300); do mkdir $i; for j in $(seq 100); do echo $j >$i/$j; done; 
 git init -q && git add . && git -c user.name=dev -c user.email=dev@example.com commit -qm first`
 
 // compareWithRevision checks that --against-ref doesn't pay for the files that no manifest uses.
-func (w *world) compareWithRevision(t *table) error {
+func (w *testbed) compareWithRevision(t *table) error {
 	objects, err := w.mixed("git", 100, 1)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 
 // compareSizes adds a row with the CPU time at a size and at ten times that size. prepare returns the
 // command for a size.
-func (w *world) compareSizes(t *table, work string, size int, prepare func(size int) (command, error)) error {
+func (w *testbed) compareSizes(t *table, work string, size int, prepare func(size int) (command, error)) error {
 	r := &row{work: "growth: " + work, comparesCPU: true}
 	var limit time.Duration
 	for _, n := range []int{size, 10 * size} {
@@ -37,13 +37,13 @@ func (w *world) compareSizes(t *table, work string, size int, prepare func(size 
 }
 
 // writeShape returns a directory with the versions 1.yaml and 2.yaml.
-func (w *world) writeShape(s growth.Shape, size int) (string, error) {
+func (w *testbed) writeShape(s growth.Shape, size int) (string, error) {
 	dir := w.path(fmt.Sprint("growth-", strings.ToLower(strings.ReplaceAll(s.Name, " ", "-")), "-", size))
 	return dir, writeFiles(dir, map[string]string{"1.yaml": s.Objects(size, 1), "2.yaml": s.Objects(size, 2)})
 }
 
 // growInFiles compares files with files.
-func (w *world) growInFiles(t *table, views ...string) (failed error) {
+func (w *testbed) growInFiles(t *table, views ...string) (failed error) {
 	for _, view := range views {
 		for _, s := range append(growth.LargeObjects(), growth.ManyObjects()...) {
 			failed = errors.Join(failed, w.compareSizes(t, s.Name+" in files, "+view, s.Size, func(size int) (command, error) {
@@ -56,7 +56,7 @@ func (w *world) growInFiles(t *table, views ...string) (failed error) {
 }
 
 // installShape applies the first version in a new namespace, and returns the diff of the second one.
-func (w *world) installShape(s growth.Shape, size int, namespace string) (command, error) {
+func (w *testbed) installShape(s growth.Shape, size int, namespace string) (command, error) {
 	dir, err := w.writeShape(s, size)
 	if err != nil {
 		return command{}, err
@@ -71,7 +71,7 @@ func newApply(args ...string) command {
 }
 
 // growInCluster compares files with live objects. The sizes of the shapes are divided by shrink.
-func (w *world) growInCluster(t *table, shapes []growth.Shape, shrink int) (failed error) {
+func (w *testbed) growInCluster(t *table, shapes []growth.Shape, shrink int) (failed error) {
 	for _, s := range shapes {
 		failed = errors.Join(failed, w.compareSizes(t, s.Name+" in a cluster", s.Size/shrink, func(size int) (command, error) {
 			return w.installShape(s, size, "")
@@ -81,7 +81,7 @@ func (w *world) growInCluster(t *table, shapes []growth.Shape, shrink int) (fail
 }
 
 // growNeighbours changes the same applications among more and more objects of other users.
-func (w *world) growNeighbours(t *table) error {
+func (w *testbed) growNeighbours(t *table) error {
 	const namespace = "neighbours"
 	diff, err := w.installShape(growth.Applications, runningApps, namespace)
 	if err != nil {
@@ -96,7 +96,7 @@ func (w *world) growNeighbours(t *table) error {
 }
 
 // growEnvironments compares all environments of a file with the cluster.
-func (w *world) growEnvironments(t *table) error {
+func (w *testbed) growEnvironments(t *table) error {
 	return w.compareSizes(t, "environments", 5, func(size int) (command, error) {
 		dir, text := w.path("environments"), "spec:\n  manifests: [{name: environments, type: yaml, path: objects.yaml}]\n  environments:\n"
 		for i := range size {
@@ -107,7 +107,7 @@ func (w *world) growEnvironments(t *table) error {
 }
 
 // growRevisions reads the oldest revision of a history, which keeps ten.
-func (w *world) growRevisions(t *table) error {
+func (w *testbed) growRevisions(t *table) error {
 	const name = "revisions"
 	dir, err := w.writeShape(growth.Applications, 3)
 	applied := 0
@@ -120,11 +120,11 @@ func (w *world) growRevisions(t *table) error {
 }
 
 // growth measures each shape once.
-func (w *world) growth(t *table) error {
+func (w *testbed) growth(t *table) error {
 	return errors.Join(w.growInFiles(t, growth.Views()[0]), w.growInCluster(t, growth.LargeObjects(), 1), w.growEnvironments(t), w.growRevisions(t), w.growNeighbours(t))
 }
 
 // moreGrowth measures the other views, and the shapes that take long to install.
-func (w *world) moreGrowth(t *table) error {
+func (w *testbed) moreGrowth(t *table) error {
 	return errors.Join(w.growInFiles(t, growth.Views()[1:]...), w.growInCluster(t, growth.ManyObjects(), 3))
 }

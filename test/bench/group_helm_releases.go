@@ -31,7 +31,7 @@ stringData: {release: %[4]s}
 `
 
 // helmReleases measures the status of releases that Helm owns, with their drift. Helm only prints their manifests.
-func (w *world) helmReleases(t *table) error {
+func (w *testbed) helmReleases(t *table) error {
 	if err := w.storeHelmReleases(); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (w *world) helmReleases(t *table) error {
 	return err
 }
 
-func (w *world) readWithHelm() (outcome, error) {
+func (w *testbed) readWithHelm() (outcome, error) {
 	sum, err := w.run(helm("list", "-A"))
 	if err != nil {
 		return sum, err
@@ -80,7 +80,7 @@ func (w *world) readWithHelm() (outcome, error) {
 }
 
 // storeHelmReleases writes Helm's format directly, since a thousand upgrades would take many minutes.
-func (w *world) storeHelmReleases() error {
+func (w *testbed) storeHelmReleases() error {
 	var text strings.Builder
 	for i := range helmReleaseCount {
 		manifest := objects(helmNamespace, i*objectsOfRelease, (i+1)*objectsOfRelease, 1)

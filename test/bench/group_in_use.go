@@ -83,7 +83,7 @@ spec:
 
 // inUse measures reads in a cluster with the objects of others. They would slow down later groups, so the group has its
 // own control plane.
-func (w *world) inUse(t *table, rounds int) error {
+func (w *testbed) inUse(t *table, rounds int) error {
 	own := *w
 	own.dir = w.path("in-use")
 	if err := os.MkdirAll(own.path("everyday"), 0o700); err != nil { // jobs run there
@@ -102,7 +102,7 @@ func (w *world) inUse(t *table, rounds int) error {
 }
 
 // runWithFile runs a command with -f and a file of this text.
-func (w *world) runWithFile(text string, c command) error {
+func (w *testbed) runWithFile(text string, c command) error {
 	file := w.path("input.yaml")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		return err
@@ -113,7 +113,7 @@ func (w *world) runWithFile(text string, c command) error {
 
 // installLinkedApps installs one manifest in each of the namespaces quiet and crowded, a project with many namespaces,
 // and releases with a namespace each.
-func (w *world) installLinkedApps() error {
+func (w *testbed) installLinkedApps() error {
 	var prepared, project strings.Builder
 	fmt.Fprintf(&prepared, preparedNamespace, "quiet")
 	fmt.Fprintf(&prepared, preparedNamespace, "crowded")
@@ -153,11 +153,11 @@ func (w *world) installLinkedApps() error {
 	)
 }
 
-func (w *world) newDeploy(verb, namespace, file string, flags ...string) command {
+func (w *testbed) newDeploy(verb, namespace, file string, flags ...string) command {
 	return tazuna(append([]string{verb, namespace, "-n", namespace, "-f", w.path(file)}, flags...)...)
 }
 
-func (w *world) createForeignObjects() error {
+func (w *testbed) createForeignObjects() error {
 	node, err := w.run(kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}"))
 	if err != nil {
 		return err
@@ -188,7 +188,7 @@ func (w *world) createForeignObjects() error {
 }
 
 // compareNamespaces runs each command in turns in the namespaces quiet and crowded.
-func (w *world) compareNamespaces(t *table, rounds int) error {
+func (w *testbed) compareNamespaces(t *table, rounds int) error {
 	files := []string{"large.yaml", "small.yaml"}
 	for _, step := range []struct {
 		work string
@@ -231,7 +231,7 @@ func findMedianCost(runs []outcome) outcome {
 	return median
 }
 
-func (w *world) readManyNamespaces(t *table) error {
+func (w *testbed) readManyNamespaces(t *table) error {
 	if _, err := w.cp("latency", "--add", countingDelay.String()); err != nil {
 		return err
 	}

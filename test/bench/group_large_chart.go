@@ -71,7 +71,7 @@ func newLargeChart() map[string]string {
 }
 
 // largeChart measures an unchanged diff of that chart with the cache.
-func (w *world) largeChart(t *table, rounds int) error {
+func (w *testbed) largeChart(t *table, rounds int) error {
 	dir := w.path(largeChartName)
 	diff, template := tazuna("diff", "--summary").in(dir), helm("template", largeChartName, dir, "-n", largeChartName)
 	if err := errors.Join(writeFiles(dir, newLargeChart()), w.all(tazuna("apply", "--yes", "--summary").in(dir), diff)); err != nil {

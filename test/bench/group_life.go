@@ -8,7 +8,7 @@ import (
 
 // life measures a set of objects from the first installation to the deletion.
 type life struct {
-	w *world
+	w *testbed
 	t *table
 	n int
 	// delay is added to each request.
@@ -22,7 +22,7 @@ type life struct {
 const maxFarPeerObjects = 1000
 
 // life measures a first installation, an unchanged set, a set with 1 % changes, and the deletion.
-func (w *world) life(t *table, n int, delay time.Duration) error {
+func (w *testbed) life(t *table, n int, delay time.Duration) error {
 	set := fmt.Sprintf("%d", n)
 	if delay > 0 {
 		set = "far-" + set
@@ -75,7 +75,7 @@ func (l *life) tazuna(work, verb string, version int, flags ...string) (*row, er
 
 // finish measures the same step of the other programs, and adds the row. Small sets have no time
 // budget, since most of the time is the start of the programs.
-func (l *life) finish(r *row, step func(*rival) func(*world, int, int) (command, error), version int, kubectlLeast, helmLeast float64) error {
+func (l *life) finish(r *row, step func(*rival) func(*testbed, int, int) (command, error), version int, kubectlLeast, helmLeast float64) error {
 	defer l.t.add(r)
 	for _, other := range l.others {
 		do := step(other)
@@ -122,7 +122,7 @@ func (l *life) install() error {
 	if l.delay > 0 {
 		least = 5 // the requests overlap, so the CPU time of the server is the limit
 	}
-	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.install }, 1, least, 1)
+	return l.finish(r, func(o *rival) func(*testbed, int, int) (command, error) { return o.install }, 1, least, 1)
 }
 
 // unchanged measures diff and apply without changes. The second diff may use the local cache of the
@@ -159,7 +159,7 @@ func (l *life) unchanged() error {
 	return nil
 }
 
-func updates(o *rival) func(*world, int, int) (command, error) { return o.update }
+func updates(o *rival) func(*testbed, int, int) (command, error) { return o.update }
 
 func (l *life) unlessSmall(least float64) float64 {
 	if l.n < 1000 {
@@ -221,5 +221,5 @@ func (l *life) destroy() error {
 		l.others = slices.DeleteFunc(l.others, func(o *rival) bool { return o.name == "kubectl" })
 	}
 	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests + keptSecretRequests + linkLists + ownedLists)
-	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
+	return l.finish(r, func(o *rival) func(*testbed, int, int) (command, error) { return o.remove }, 2, 2, 1)
 }

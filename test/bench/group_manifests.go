@@ -11,7 +11,7 @@ const (
 )
 
 // manifests measures a release that changes one ConfigMap in each of many manifests, like the group everyday.
-func (w *world) manifests(t *table) error {
+func (w *testbed) manifests(t *table) error {
 	names, err := w.writeManifests()
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (w *world) manifests(t *table) error {
 }
 
 // writeManifests writes two versions of a project, and returns the names of its manifests.
-func (w *world) writeManifests() (names []string, err error) {
+func (w *testbed) writeManifests() (names []string, err error) {
 	for i := range changedManifests {
 		names = append(names, fmt.Sprint("part-", i))
 	}

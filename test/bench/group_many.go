@@ -13,7 +13,7 @@ const (
 )
 
 // many measures a tazuna.yaml with many small manifests.
-func (w *world) many(t *table) error {
+func (w *testbed) many(t *table) error {
 	const namespace = "many"
 	dir, text := w.path(namespace), "spec:\n  manifests:\n"
 	if err := os.MkdirAll(filepath.Join(dir, "objects"), 0o700); err != nil {

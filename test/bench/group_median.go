@@ -13,7 +13,7 @@ const medianObjects = 1000
 // medians lets programs take turns, and returns the median run of each. Single runs on a shared machine
 // differ too much for the figures of the README. next returns the commands of a round. A stopped run ends the
 // rounds, and is the result of its program.
-func (w *world) medians(rounds int, next func(round int) ([]command, error)) ([]outcome, error) {
+func (w *testbed) medians(rounds int, next func(round int) ([]command, error)) ([]outcome, error) {
 	var runs [][]outcome
 	for round, isStopped := 0, false; round < rounds && !isStopped; round++ {
 		commands, err := next(round)
@@ -47,7 +47,7 @@ func findMedian(runs []outcome) outcome {
 
 // newInstalls creates two namespaces. It returns the commands that install a set into them, for the plugin
 // and for kubectl.
-func (w *world) newInstalls(name string) ([]command, error) {
+func (w *testbed) newInstalls(name string) ([]command, error) {
 	other := "kubectl-" + name
 	ours, err := w.mixed(name, medianObjects, 1)
 	if err != nil {
@@ -62,7 +62,7 @@ func (w *world) newInstalls(name string) ([]command, error) {
 }
 
 // medianInstalls measures first installations, each in a new namespace.
-func (w *world) medianInstalls(t *table, rounds int) error {
+func (w *testbed) medianInstalls(t *table, rounds int) error {
 	got, err := w.medians(rounds, func(round int) ([]command, error) { return w.newInstalls(fmt.Sprint("installs-", round)) })
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func (w *world) medianInstalls(t *table, rounds int) error {
 }
 
 // medianDiffs measures unchanged diffs, without and with the local cache of unchanged objects.
-func (w *world) medianDiffs(t *table, rounds int) error {
+func (w *testbed) medianDiffs(t *table, rounds int) error {
 	const name = "median"
 	installs, err := w.newInstalls(name)
 	if err == nil {

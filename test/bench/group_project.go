@@ -33,7 +33,7 @@ spec:
 `
 
 // project measures how the cost of a tazuna.yaml grows with its manifests.
-func (w *world) project(t *table) error {
+func (w *testbed) project(t *table) error {
 	return steps(
 		func() error { return w.installProjects(t, "near", 0) },
 		func() error { return w.keepOneImage(t, fmt.Sprint("near-", largeProject)) },
@@ -41,7 +41,7 @@ func (w *world) project(t *table) error {
 	)
 }
 
-func (w *world) installProjects(t *table, prefix string, delay time.Duration) error {
+func (w *testbed) installProjects(t *table, prefix string, delay time.Duration) error {
 	if _, err := w.cp("latency", "--add", delay.String()); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (w *world) installProjects(t *table, prefix string, delay time.Duration) er
 }
 
 // installProject counts all requests, also the renewals of locks.
-func (w *world) installProject(name string, size int) (outcome, error) {
+func (w *testbed) installProject(name string, size int) (outcome, error) {
 	files := map[string]string{"tazuna.yaml": "spec:\n  manifests:\n"}
 	for i := range size {
 		manifest := fmt.Sprint(name, "-", i)
@@ -90,7 +90,7 @@ func (w *world) installProject(name string, size int) (outcome, error) {
 }
 
 // keepOneImage changes a setting in one manifest of an installed project.
-func (w *world) keepOneImage(t *table, name string) error {
+func (w *testbed) keepOneImage(t *table, name string) error {
 	manifest := name + "-0"
 	changed := strings.NewReplacer("NAME", manifest, "fast", "safe").Replace(serviceObjects)
 	if err := writeFiles(w.path(name), map[string]string{manifest + ".yaml": changed}); err != nil {

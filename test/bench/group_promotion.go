@@ -16,7 +16,7 @@ const promotionFile = `spec:
 `
 
 // promotion measures the job that gives production the image of staging, as the group everyday measures its jobs.
-func (w *world) promotion(t *table) error {
+func (w *testbed) promotion(t *table) error {
 	err := writeFiles(w.path("everyday/promotion"), map[string]string{
 		"tazuna.yaml":              promotionFile,
 		"chart/Chart.yaml":         "{apiVersion: v2, name: day, version: 1.0.0}",
@@ -46,11 +46,11 @@ func (w *world) promotion(t *table) error {
 	return nil
 }
 
-func (w *world) newPromotionApply(environment, flag, value string) command {
+func (w *testbed) newPromotionApply(environment, flag, value string) command {
 	return tazuna("apply", "--yes", "-f", w.path("everyday/promotion/tazuna.yaml"), "-e", environment, flag, value)
 }
 
-func (w *world) promoteImage(promote *job, image string, delay time.Duration) error {
+func (w *testbed) promoteImage(promote *job, image string, delay time.Duration) error {
 	if err := w.all(w.newPromotionApply("staging", "--image", image)); err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // startUp compares the time until the first output.
-func (w *world) startUp(t *table) error {
+func (w *testbed) startUp(t *table) error {
 	best, err := w.measureFastest(10, tazuna("version", "--client"), kubectl("version", "--client"), helm("version"))
 	if err != nil {
 		return err
@@ -24,7 +24,7 @@ func (w *world) startUp(t *table) error {
 const sizeBudget = 1.3
 
 // binarySize compares the sizes of the programs. They are in the memory column.
-func (w *world) binarySize(t *table) error {
+func (w *testbed) binarySize(t *table) error {
 	sizes := map[string]float64{}
 	for _, name := range []string{"kubectl-tazuna", "kubectl", "helm"} {
 		info, err := os.Stat(filepath.Join(w.bin, name))

@@ -4,7 +4,7 @@ import "fmt"
 
 // recorded is a tazuna.yaml with one large manifest. All commands for records are measured with it.
 type recorded struct {
-	w *world
+	w *testbed
 	t *table
 	n int
 	// name is the name of the manifest and of its namespace.
@@ -14,7 +14,7 @@ type recorded struct {
 }
 
 // stateCommands measures every command that reads or writes records.
-func (w *world) stateCommands(t *table, n int) error {
+func (w *testbed) stateCommands(t *table, n int) error {
 	s := &recorded{w: w, t: t, n: n, name: fmt.Sprintf("state-%d", n)}
 	var err error
 	if s.dir, err = w.tazunaYAML(s.name, n, 1); err != nil {

@@ -11,7 +11,7 @@ const longText = 20000
 
 // text measures the text diff of one large object in files. This includes the start of the program,
 // but no cluster.
-func (w *world) text(t *table) error {
+func (w *testbed) text(t *table) error {
 	before, err := w.long("before", 0)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (w *world) text(t *table) error {
 }
 
 // long writes a ConfigMap with longText lines. In every n-th line one word differs.
-func (w *world) long(name string, every int) (string, error) {
+func (w *testbed) long(name string, every int) (string, error) {
 	var b strings.Builder
 	b.WriteString("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: long, namespace: bench}\ndata:\n")
 	for i := range longText {

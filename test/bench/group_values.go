@@ -85,7 +85,7 @@ func valuesCommands(dir string, tag int) []command {
 }
 
 // values measures the CPU time for a release of that chart with one new image.
-func (w *world) values(t *table, rounds int) error {
+func (w *testbed) values(t *table, rounds int) error {
 	dir := w.path(valuesName)
 	first := valuesCommands(dir, 1)
 	installs := first[len(first)-2:]

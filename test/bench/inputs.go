@@ -16,13 +16,13 @@ const schemas = 4
 
 // mixed writes a file with the usual kinds of a real set, in one namespace. 1 % of the objects
 // depend on version.
-func (w *world) mixed(namespace string, n, version int) (string, error) {
+func (w *testbed) mixed(namespace string, n, version int) (string, error) {
 	path := w.path(fmt.Sprintf("%s-%d.yaml", namespace, version))
 	return path, os.WriteFile(path, []byte(objects(namespace, 0, n, version)), 0o600)
 }
 
 // onlyChanged writes only the objects that depend on the version.
-func (w *world) onlyChanged(namespace string, n, version int) (string, error) {
+func (w *testbed) onlyChanged(namespace string, n, version int) (string, error) {
 	var b strings.Builder
 	for i := 0; i < n; i += 100 {
 		b.WriteString("---\n" + object(i, namespace, version))
@@ -32,7 +32,7 @@ func (w *world) onlyChanged(namespace string, n, version int) (string, error) {
 }
 
 // chart writes a chart with the same objects, 500 in each template.
-func (w *world) chart(namespace string, n, version int) (string, error) {
+func (w *testbed) chart(namespace string, n, version int) (string, error) {
 	const a = 500
 	dir := w.path(fmt.Sprintf("chart-%s-%d", namespace, version))
 	if err := os.MkdirAll(filepath.Join(dir, "templates"), 0o700); err != nil {
@@ -52,7 +52,7 @@ func (w *world) chart(namespace string, n, version int) (string, error) {
 }
 
 // tazunaYAML writes a directory with a tazuna.yaml, which has one manifest, and its objects.
-func (w *world) tazunaYAML(namespace string, n, version int) (string, error) {
+func (w *testbed) tazunaYAML(namespace string, n, version int) (string, error) {
 	dir := w.path("tazuna-" + namespace)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err

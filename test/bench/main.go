@@ -103,7 +103,7 @@ func run(o options) (err error) {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	w := &world{ctx: ctx, bin: o.bin, dir: dir, peers: o.peers, pluginLimit: limitPerThousand * time.Duration(max(o.most/1000, 1))}
+	w := &testbed{ctx: ctx, bin: o.bin, dir: dir, peers: o.peers, pluginLimit: limitPerThousand * time.Duration(max(o.most/1000, 1))}
 	if err := w.start(); err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func run(o options) (err error) {
 }
 
 // listGroups returns the functions that measure the groups, by name.
-func (w *world) listGroups(o options, t *table) map[string]func() error {
+func (w *testbed) listGroups(o options, t *table) map[string]func() error {
 	return map[string]func() error{
 		"median":      func() error { return w.medianDiffs(t, o.rounds) },
 		"installs":    func() error { return w.medianInstalls(t, o.rounds) },

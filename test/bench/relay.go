@@ -17,7 +17,7 @@ type relay struct {
 	read       atomic.Int64
 }
 
-func (w *world) startRelay() (*relay, error) {
+func (w *testbed) startRelay() (*relay, error) {
 	config, err := clientcmd.LoadFromFile(w.kubeconfig)
 	if err != nil {
 		return nil, err

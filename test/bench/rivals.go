@@ -9,9 +9,9 @@ import (
 type rival struct {
 	name, namespace string
 	// install, update and remove return the command for a version of the objects.
-	install, update, remove func(w *world, n, version int) (command, error)
+	install, update, remove func(w *testbed, n, version int) (command, error)
 	// diff is nil if the program has no diff.
-	diff func(w *world, n, version int) (command, error)
+	diff func(w *testbed, n, version int) (command, error)
 	// gave is the reason why an earlier step failed. Then later steps can't be measured.
 	gave string
 }
@@ -22,8 +22,8 @@ func rivals(set string) []*rival {
 }
 
 func kubectlRival(namespace string) *rival {
-	with := func(differs bool, verb string, flags ...string) func(w *world, n, version int) (command, error) {
-		return func(w *world, n, version int) (command, error) {
+	with := func(differs bool, verb string, flags ...string) func(w *testbed, n, version int) (command, error) {
+		return func(w *testbed, n, version int) (command, error) {
 			file, err := w.mixed(namespace, n, version)
 			return command{program: "kubectl", args: append(append([]string{verb}, flags...), "-f", file), differs: differs}, err
 		}
@@ -38,15 +38,15 @@ func kubectlRival(namespace string) *rival {
 // helmRival returns helm, which has no diff. Its timeout is the same as that of every program here,
 // so that a large set isn't refused just because of it.
 func helmRival(namespace string) *rival {
-	with := func(verb string) func(w *world, n, version int) (command, error) {
-		return func(w *world, n, version int) (command, error) {
+	with := func(verb string) func(w *testbed, n, version int) (command, error) {
+		return func(w *testbed, n, version int) (command, error) {
 			chart, err := w.chart(namespace, n, version)
 			return helm(verb, "bench", chart, "--namespace", namespace, "--timeout", limit.String()), err
 		}
 	}
 	return &rival{
 		name: "helm", namespace: namespace, install: with("install"), update: with("upgrade"),
-		remove: func(*world, int, int) (command, error) {
+		remove: func(*testbed, int, int) (command, error) {
 			return helm("uninstall", "bench", "--namespace", namespace, "--timeout", limit.String()), nil
 		},
 	}
@@ -62,7 +62,7 @@ func title(c command) string {
 }
 
 // do measures one step of the program. If it fails, the line has the reason, and there is no error.
-func (r *rival) do(w *world, step func(w *world, n, version int) (command, error), n, version int) (line, error) {
+func (r *rival) do(w *testbed, step func(w *testbed, n, version int) (command, error), n, version int) (line, error) {
 	c, err := step(w, n, version)
 	if err != nil {
 		return line{}, err

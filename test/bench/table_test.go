@@ -106,7 +106,7 @@ func TestProgramOverItsLimitIsStopped(t *testing.T) {
 	if err != nil {
 		t.Skip("needs the program sleep")
 	}
-	w, slow := &world{ctx: t.Context(), bin: filepath.Dir(sleep)}, command{program: filepath.Base(sleep), args: []string{"600"}, limit: 50 * time.Millisecond}
+	w, slow := &testbed{ctx: t.Context(), bin: filepath.Dir(sleep)}, command{program: filepath.Base(sleep), args: []string{"600"}, limit: 50 * time.Millisecond}
 	got, err := w.run(slow)
 	require.NoError(t, err)
 	all := newTable(io.Discard)

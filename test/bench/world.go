@@ -26,8 +26,8 @@ const (
 	stopGrace = 3 * time.Second
 )
 
-// world has the control plane and the programs that use it.
-type world struct {
+// testbed has the control plane and the programs that use it.
+type testbed struct {
 	// ctx ends when the user interrupts the benchmark.
 	ctx                  context.Context
 	bin, dir, kubeconfig string
@@ -35,7 +35,7 @@ type world struct {
 	pluginLimit          time.Duration
 }
 
-func (w *world) start() error {
+func (w *testbed) start() error {
 	out, err := w.run(command{program: "controlplane", args: []string{"start", "--dir", w.path("cp"), "--timeout", "5m"}})
 	if err != nil {
 		return fmt.Errorf("start the control plane: %w", err)
@@ -45,14 +45,14 @@ func (w *world) start() error {
 	return nil
 }
 
-func (w *world) stop() {
+func (w *testbed) stop() {
 	w.ctx = context.WithoutCancel(w.ctx)
 	if _, err := w.cp("stop", "--kill"); err != nil {
 		fmt.Fprintln(os.Stderr, "bench: stop the control plane:", err)
 	}
 }
 
-func (w *world) path(name string) string { return filepath.Join(w.dir, name) }
+func (w *testbed) path(name string) string { return filepath.Join(w.dir, name) }
 
 // command is one call of a program.
 type command struct {
@@ -62,7 +62,7 @@ type command struct {
 	differs bool
 	// dir is the working directory; empty means the current one.
 	dir string
-	// env overrides variables of the world.
+	// env overrides variables of the testbed.
 	env []string
 	// limit is the time after which the program is stopped; 0 means the default for the program.
 	limit time.Duration
@@ -101,7 +101,7 @@ type outcome struct {
 }
 
 // run runs a program and waits for its end. A program that exceeds its limit is stopped, which isn't an error.
-func (w *world) run(c command) (outcome, error) {
+func (w *testbed) run(c command) (outcome, error) {
 	if c.program == "kubectl-tazuna" {
 		c.limit = cmp.Or(c.limit, w.pluginLimit)
 	}
@@ -126,8 +126,8 @@ func (w *world) run(c command) (outcome, error) {
 }
 
 // environment returns the environment of every program. All their files are in the directory of the
-// world. The garbage collector has its defaults, as on a user's machine.
-func (w *world) environment() []string {
+// testbed. The garbage collector has its defaults, as on a user's machine.
+func (w *testbed) environment() []string {
 	return append(os.Environ(), "KUBECONFIG="+w.kubeconfig, "XDG_CACHE_HOME="+w.path("cache"), "HOME="+w.dir, "TAZUNA_DESTROY_EXECUTABLE=true", "GOGC=", "GOMEMLIMIT=")
 }
 
@@ -139,7 +139,7 @@ func end(text string) string {
 }
 
 // all runs commands that aren't measured.
-func (w *world) all(commands ...command) error {
+func (w *testbed) all(commands ...command) error {
 	for _, c := range commands {
 		out, err := w.run(c)
 		if err != nil {
@@ -154,7 +154,7 @@ func (w *world) all(commands ...command) error {
 
 // measureFastest returns the fastest of n calls for each command. The commands take turns, so a slow moment
 // of the machine affects them all. A command that was stopped isn't called again.
-func (w *world) measureFastest(n int, commands ...command) ([]outcome, error) {
+func (w *testbed) measureFastest(n int, commands ...command) ([]outcome, error) {
 	best := make([]outcome, len(commands))
 	for round := range n {
 		for i, c := range commands {
@@ -175,7 +175,7 @@ func (w *world) measureFastest(n int, commands ...command) ([]outcome, error) {
 
 // counted runs a program and counts the requests of all clients. It ignores renewals of locks,
 // since their number depends on the duration.
-func (w *world) counted(c command) (outcome, error) {
+func (w *testbed) counted(c command) (outcome, error) {
 	if _, err := w.cp("requests", "--reset"); err != nil {
 		return outcome{}, err
 	}
@@ -212,7 +212,7 @@ func countMegabytes(all []request) float64 {
 }
 
 // listRequests returns the requests since the last reset.
-func (w *world) listRequests(flags ...string) (all []request, err error) {
+func (w *testbed) listRequests(flags ...string) (all []request, err error) {
 	text, err := w.cp("requests", append(flags, "--list")...)
 	for line := range strings.Lines(text) {
 		var r request
@@ -224,7 +224,7 @@ func (w *world) listRequests(flags ...string) (all []request, err error) {
 	return all, err
 }
 
-func (w *world) count(args ...string) (int, error) {
+func (w *testbed) count(args ...string) (int, error) {
 	text, err := w.cp("requests", args...)
 	if err != nil {
 		return 0, err
@@ -232,13 +232,13 @@ func (w *world) count(args ...string) (int, error) {
 	return strconv.Atoi(strings.TrimSpace(text))
 }
 
-func (w *world) cp(verb string, args ...string) (string, error) {
+func (w *testbed) cp(verb string, args ...string) (string, error) {
 	out, err := w.run(command{program: "controlplane", args: append([]string{verb, "--dir", w.path("cp")}, args...)})
 	return out.stdout, err
 }
 
 // warmUp fills the caches for discovery and schemas, which a user's machine already has.
-func (w *world) warmUp() error {
+func (w *testbed) warmUp() error {
 	file, err := w.mixed("warm", 10, 1)
 	if err != nil {
 		return err

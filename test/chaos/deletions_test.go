@@ -36,7 +36,7 @@ func TestDeletionsRemoveNothingUnseen(t *testing.T) {
 			t.Run(strconv.Itoa(i), func(t *testing.T) {
 				t.Parallel()
 				e := &deletions{
-					world: newWorld(t, p, fmt.Sprintf("d%d", i)), t: t, random: rand.New(rand.NewPCG(seed, uint64(i))),
+					testbed: newTestbed(t, p, fmt.Sprintf("d%d", i)), t: t, random: rand.New(rand.NewPCG(seed, uint64(i))),
 					shown: map[string]bool{}, needed: map[string][]string{},
 				}
 				e.play()
@@ -47,7 +47,7 @@ func TestDeletionsRemoveNothingUnseen(t *testing.T) {
 
 // deletions is a sequence of steps in one namespace. An object is named "Kind/name".
 type deletions struct {
-	*world
+	*testbed
 	t      *testing.T
 	random *rand.Rand
 	// live has the objects after the last step, and shown the uids that a plan has shown as deleted.

@@ -2,7 +2,7 @@
 // way, without losing anything. After one undisturbed run, the cluster and the record must be the
 // same as if nothing had happened.
 //
-// Each test starts its own control plane and causes faults in its requests. A [world] is a namespace
+// Each test starts its own control plane and causes faults in its requests. A [testbed] is a namespace
 // with one record. Its files have two versions, whose differences cover everything that a run can
 // do: created, updated and pruned objects, a definition with its custom resources, and Secrets. The
 // tests compare a [snapshot]: objects with their field managers, and entries with their hashes and
@@ -21,7 +21,7 @@
 //	controller_test.go        SIGKILL of the packages controller at random moments
 //	controller_hooks_test.go  SIGKILL of the packages controller while hooks run
 //
-// The last two use a [fleet]: a world with Applications that a controller installs, upgrades and
+// The last two use a [fleet]: a testbed with Applications that a controller installs, upgrades and
 // deletes. They compare each Application with its desired version, and check that no objects are
 // left when one disappears.
 //

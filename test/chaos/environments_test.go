@@ -24,7 +24,7 @@ import (
 type site struct {
 	t *testing.T
 	// worlds has the cluster of each environment. Both have the same id.
-	worlds map[string]*world
+	worlds map[string]*testbed
 	// flags are added to each command.
 	flags []string
 	// spell returns the flags that select an environment. Without it, they are -e.
@@ -39,9 +39,9 @@ func newSite(t *testing.T, id string, staging, prod plane) *site {
 
 func newSiteIn(t *testing.T, id string, planes map[string]plane) *site {
 	t.Helper()
-	s := &site{t: t, worlds: map[string]*world{}}
+	s := &site{t: t, worlds: map[string]*testbed{}}
 	for environment, p := range planes {
-		w := newWorld(t, p, id+"-"+environment)
+		w := newTestbed(t, p, id+"-"+environment)
 		w.id, s.worlds[environment] = id, w
 		require.NoError(t, os.CopyFS(w.home, os.DirFS("testdata/environments")))
 		w.write(t, "tazuna.yaml", readFile(t, "testdata/environments/tazuna.yaml"))
@@ -64,7 +64,7 @@ func readFile(t *testing.T, path string) string {
 	return string(data)
 }
 
-func (w *world) kubectl(t *testing.T, args ...string) {
+func (w *testbed) kubectl(t *testing.T, args ...string) {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), filepath.Join(w.bin, "kubectl"), append(args, "--kubeconfig", w.kubeconfig, "--cache-dir", w.home)...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -128,7 +128,7 @@ func (s *site) findRecord(environment string) (*state.Store, *state.Record) {
 	namespace := w.id + "-" + environment
 	store := w.store(s.t)
 	if environment == teamEnvironment {
-		store.Home = state.NewHome(namespace)
+		store.RecordNamespace = state.NewRecordNamespace(namespace)
 	}
 	reader := store.NewReader()
 	headers, err := reader.FindHeaders(s.t.Context(), w.id, "")

@@ -14,7 +14,7 @@ import (
 // request, the test kills that run, or fails the request. No Service may leave the record, and the next run must
 // finish the rename.
 func TestFailedExchangeKeepsItsRecord(t *testing.T) {
-	w := newWorld(t, startPlane(t, "--without-controllers"), "exchange")
+	w := newTestbed(t, startPlane(t, "--without-controllers"), "exchange")
 	const service = "apiVersion: v1\nkind: Service\nmetadata: {name: %s}\nspec: {type: NodePort, ports: [{port: 80, nodePort: 30080}]}\n"
 	giver := w.write(t, "giver.yaml", fmt.Sprintf(service, "giver"))
 	taker := w.write(t, "taker.yaml", fmt.Sprintf(service, "taker"))
@@ -50,7 +50,7 @@ func TestFailedExchangeKeepsItsRecord(t *testing.T) {
 	}
 }
 
-func (w *world) listServices(t *testing.T) (names []string) {
+func (w *testbed) listServices(t *testing.T) (names []string) {
 	t.Helper()
 	list, err := w.client.Resource(corev1.SchemeGroupVersion.WithResource("services")).Namespace(w.id).List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)

@@ -27,18 +27,18 @@ const sampleReads = 6
 
 // sweep is a command whose reads fail in turn.
 type sweep struct {
-	// arrange fills a world, and returns the arguments of the command.
-	arrange func(t *testing.T, w *world) []string
+	// arrange fills a testbed, and returns the arguments of the command.
+	arrange func(t *testing.T, w *testbed) []string
 	// code and changed are the exit code and the changed objects of the undisturbed command.
 	code    int
 	changed []string
 }
 
-// TestFailEveryRead finds the distinct reads of a command, and fails each in a world of its own. No object may
+// TestFailEveryRead finds the distinct reads of a command, and fails each in a testbed of its own. No object may
 // change otherwise than without the fault, and a repeated command must end like the undisturbed one.
 func TestFailEveryRead(t *testing.T) {
 	p := startPlane(t)
-	base := newWorld(t, p, "reads")
+	base := newTestbed(t, p, "reads")
 	base.must(t, base.apply(base.copyFile(t, "definition.yaml"))...)
 	pruned := []string{"configmaps ID/settings", "configmaps ID/unused", "secrets ID/unused"}
 	for name, s := range map[string]sweep{
@@ -55,7 +55,7 @@ func TestFailEveryRead(t *testing.T) {
 
 func (s sweep) run(t *testing.T, p plane, name string) {
 	t.Helper()
-	w := newWorld(t, p, name+"-all")
+	w := newTestbed(t, p, name+"-all")
 	undisturbed := w.prepare(t, s.arrange(t, w)...)
 	start := w.readContent(t)
 	require.Equal(t, s.code, undisturbed.run(t).code, undisturbed.out.String())
@@ -65,7 +65,7 @@ func (s sweep) run(t *testing.T, p plane, name string) {
 	for i, f := range chooseFaults(t, w.listReads(t, undisturbed.agent)) {
 		t.Run(strings.ReplaceAll(f.match, ",", " ")+" "+f.action[0], func(t *testing.T) {
 			t.Parallel()
-			w := newWorld(t, p, fmt.Sprintf("%s-%03d", name, i))
+			w := newTestbed(t, p, fmt.Sprintf("%s-%03d", name, i))
 			args := s.arrange(t, w)
 			disturbed := w.prepare(t, append(slices.Clone(args), "--request-timeout=3s", "--timeout=20s")...)
 			w.fault(t, disturbed.agent, strings.ReplaceAll(f.match, "ID", w.id), f.action...)
@@ -88,7 +88,7 @@ func (s sweep) run(t *testing.T, p plane, name string) {
 }
 
 // mustUnlock removes the lock of a run that couldn't read it. Otherwise the next run would wait until it expires.
-func (w *world) mustUnlock(t *testing.T) {
+func (w *testbed) mustUnlock(t *testing.T) {
 	t.Helper()
 	leases := w.client.Resource(schema.GroupVersionResource{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"}).Namespace("tazuna")
 	for _, suffix := range []string{"", "-pr-1"} {
@@ -122,8 +122,8 @@ func chooseFaults(t *testing.T, reads []string) (faults []readFault) {
 	return faults
 }
 
-// listReads returns a match for each distinct read of a run, with ID instead of the world's name. Dry runs count.
-func (w *world) listReads(t *testing.T, agent string) []string {
+// listReads returns a match for each distinct read of a run, with ID instead of the testbed's name. Dry runs count.
+func (w *testbed) listReads(t *testing.T, agent string) []string {
 	t.Helper()
 	reads := sets.New[string]()
 	for line := range strings.Lines(w.control(t, "requests", "--user-agent", agent, "--list")) {
@@ -152,7 +152,7 @@ func listChanged(before, after map[string]string) (keys []string) {
 var vaults = schema.GroupVersionResource{Group: "reads.example", Version: "v1", Resource: "vaults"}
 
 // readContent returns the values that the commands may change. A terminating object counts as deleted.
-func (w *world) readContent(t *testing.T) map[string]string {
+func (w *testbed) readContent(t *testing.T) map[string]string {
 	t.Helper()
 	core := corev1.SchemeGroupVersion.WithResource
 	apps := appsv1.SchemeGroupVersion.WithResource
@@ -180,8 +180,8 @@ func (w *world) readContent(t *testing.T) map[string]string {
 	return content
 }
 
-// listRecorded returns the objects in the records of the world.
-func (w *world) listRecorded(t *testing.T) (refs []string) {
+// listRecorded returns the objects in the records of the testbed.
+func (w *testbed) listRecorded(t *testing.T) (refs []string) {
 	t.Helper()
 	configMaps := w.client.Resource(corev1.SchemeGroupVersion.WithResource("configmaps")).Namespace("tazuna")
 	for _, suffix := range []string{"", "-pr-1"} {
@@ -198,7 +198,7 @@ func (w *world) listRecorded(t *testing.T) (refs []string) {
 }
 
 // copyFile writes a file of testdata/failed-reads, with pairs of old and new texts.
-func (w *world) copyFile(t *testing.T, name string, replacements ...string) string {
+func (w *testbed) copyFile(t *testing.T, name string, replacements ...string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "failed-reads", name))
 	require.NoError(t, err)
@@ -206,7 +206,7 @@ func (w *world) copyFile(t *testing.T, name string, replacements ...string) stri
 }
 
 // arrangePrune applies objects that others need, and a count of replicas that an autoscaler takes over.
-func arrangePrune(t *testing.T, w *world) []string {
+func arrangePrune(t *testing.T, w *testbed) []string {
 	t.Helper()
 	large := w.copyFile(t, "small.yaml", "size: small", "size: large", "spec:\n", "spec:\n  replicas: 2\n")
 	w.must(t, w.apply(large, "-f", w.copyFile(t, "extra.yaml"))...)
@@ -218,7 +218,7 @@ func arrangePrune(t *testing.T, w *world) []string {
 	return w.apply(w.copyFile(t, "small.yaml"))
 }
 
-func arrangeRollback(t *testing.T, w *world) []string {
+func arrangeRollback(t *testing.T, w *testbed) []string {
 	t.Helper()
 	w.must(t, w.apply(w.copyFile(t, "small.yaml"))...)
 	arrangePrune(t, w)
@@ -226,14 +226,14 @@ func arrangeRollback(t *testing.T, w *world) []string {
 }
 
 // arrangeWarning mistypes the selector of a Service.
-func arrangeWarning(t *testing.T, w *world) []string {
+func arrangeWarning(t *testing.T, w *testbed) []string {
 	t.Helper()
 	w.must(t, w.apply(w.copyFile(t, "small.yaml"))...)
 	mistyped := w.copyFile(t, "small.yaml", "selector: {app: web}", "selector: {app: wbe}", "web:1", "web:2", "size: small", "size: large")
 	return w.apply(mistyped, "--fail-on", "warning")
 }
 
-func arrangePreview(t *testing.T, w *world) []string {
+func arrangePreview(t *testing.T, w *testbed) []string {
 	t.Helper()
 	w.copyFile(t, "preview.yaml")
 	file := w.copyFile(t, "tazuna.yaml")

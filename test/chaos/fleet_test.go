@@ -26,9 +26,9 @@ const stuckName = "stuck"
 // fleetVersions returns the versions of the package that the other applications use.
 func fleetVersions() []string { return []string{"v1.0.0", "v1.1.0"} }
 
-// fleet is a world with applications and their controller.
+// fleet is a testbed with applications and their controller.
 type fleet struct {
-	*world
+	*testbed
 	// want has the desired version of each application, without deleted ones.
 	want       map[string]string
 	controller *started
@@ -44,7 +44,7 @@ type fleet struct {
 // repository was scanned.
 func newFleet(t *testing.T, p plane) *fleet {
 	t.Helper()
-	f := &fleet{world: newWorld(t, p, "fleet"), want: map[string]string{}}
+	f := &fleet{testbed: newTestbed(t, p, "fleet"), want: map[string]string{}}
 	f.start(t)
 	t.Cleanup(func() { // show the controller's log if the test has failed
 		if f.controller != nil {

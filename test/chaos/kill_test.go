@@ -22,7 +22,7 @@ const sampleKills = 10
 // objects. After the next run, objects and record must be the same as without the kill, and the history
 // must be complete.
 func TestKillAtEveryRequest(t *testing.T) {
-	w := newWorld(t, startPlane(t, "--without-controllers"), "kill")
+	w := newTestbed(t, startPlane(t, "--without-controllers"), "kill")
 	one, two := w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())
 	w.must(t, w.apply(one)...)
 	start := w.snapshot(t)
@@ -50,7 +50,7 @@ func TestKillAtEveryRequest(t *testing.T) {
 
 // checkHistory checks that the runs themselves have stored all revisions, that the last one is good,
 // and that none has lost an object.
-func (w *world) checkHistory(t *testing.T, manifest string, sizes []int, when string) {
+func (w *testbed) checkHistory(t *testing.T, manifest string, sizes []int, when string) {
 	t.Helper()
 	store := w.store(t)
 	record, err := store.Read(t.Context(), state.Address{Manifest: manifest})
@@ -81,7 +81,7 @@ func (k kill) String() string { return fmt.Sprintf("request %d, %s it is perform
 // kills returns the moments for this test. With TAZUNA_TEST_CHAOS these are all requests, and
 // otherwise a sample. Some are after the last request of the undisturbed run, since another run may
 // need more requests.
-func (w *world) kills(t *testing.T, agent string) []kill {
+func (w *testbed) kills(t *testing.T, agent string) []kill {
 	t.Helper()
 	count, err := strconv.Atoi(strings.TrimSpace(w.control(t, "requests", "--user-agent", agent, "--count")))
 	require.NoError(t, err)

@@ -17,7 +17,7 @@ import (
 
 // writeRelease writes a tazuna.yaml in which each manifest has a ConfigMap of its name. The manifest movedTo also has
 // the ConfigMap "moved". It returns the arguments of the apply.
-func (w *world) writeRelease(t *testing.T, version, movedTo string, manifests ...string) []string {
+func (w *testbed) writeRelease(t *testing.T, version, movedTo string, manifests ...string) []string {
 	t.Helper()
 	require.NoError(t, os.MkdirAll(filepath.Join(w.home, version), 0o700))
 	const configMap = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: ID}, data: {version: %s}}\n"
@@ -33,7 +33,7 @@ func (w *world) writeRelease(t *testing.T, version, movedTo string, manifests ..
 	return []string{"apply", "--yes", "--prune", "-f", w.write(t, filepath.Join(version, "tazuna.yaml"), project)}
 }
 
-func (w *world) requireVersion(t *testing.T, want, when string, names ...string) {
+func (w *testbed) requireVersion(t *testing.T, want, when string, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		live, err := w.client.Resource(configMaps).Namespace(w.id).Get(t.Context(), name, metav1.GetOptions{})
@@ -47,7 +47,7 @@ func (w *world) requireVersion(t *testing.T, want, when string, names ...string)
 func TestKillAtEveryRequestOfSeveralManifests(t *testing.T) {
 	for name, movedTo := range map[string]string{"only updates": "a", "an object moves": "c"} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, startPlane(t, "--without-controllers"), "several")
+			w := newTestbed(t, startPlane(t, "--without-controllers"), "several")
 			manifests := []string{"a", "b", "c"}
 			one := w.writeRelease(t, "one", "a", manifests...)
 			two := w.writeRelease(t, "two", movedTo, manifests...)
@@ -83,7 +83,7 @@ func TestKillAtEveryRequestOfSeveralManifests(t *testing.T) {
 	}
 }
 
-func (w *world) findHoldersOfMoved(t *testing.T) (manifests []string) {
+func (w *testbed) findHoldersOfMoved(t *testing.T) (manifests []string) {
 	t.Helper()
 	holders, err := w.store(t).Holders(t.Context(), nil)
 	require.NoError(t, err)
@@ -95,7 +95,7 @@ func (w *world) findHoldersOfMoved(t *testing.T) (manifests []string) {
 
 // TestRunsWithOverlappingManifestsBothFinish starts two runs whose first locks differ, so that they race for the others.
 func TestRunsWithOverlappingManifestsBothFinish(t *testing.T) {
-	w := newWorld(t, startPlane(t, "--without-controllers"), "overlap")
+	w := newTestbed(t, startPlane(t, "--without-controllers"), "overlap")
 	shared := strings.Split("cdefghijklmo", "")
 	w.control(t, "latency", "--add", "20ms")
 	for round := range 4 {

@@ -126,7 +126,7 @@ func (s *site) killMigrations() {
 }
 
 // unlockAll removes the locks of a killed run.
-func (w *world) unlockAll(t *testing.T) {
+func (w *testbed) unlockAll(t *testing.T) {
 	t.Helper()
 	leases := schema.GroupVersionResource{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"}
 	require.NoError(t, w.client.Resource(leases).Namespace(state.Namespace).DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{}))

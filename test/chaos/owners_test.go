@@ -41,8 +41,8 @@ func TestOwnersFollowTheModel(t *testing.T) {
 		for i := range steps / episodeSteps {
 			t.Run(strconv.Itoa(i), func(t *testing.T) {
 				t.Parallel()
-				w := newWorld(t, p, fmt.Sprintf("e%d", i))
-				e := &episode{fleet: &fleet{world: w}, t: t, random: rand.New(rand.NewPCG(seed, uint64(i))), model: model{}}
+				w := newTestbed(t, p, fmt.Sprintf("e%d", i))
+				e := &episode{fleet: &fleet{testbed: w}, t: t, random: rand.New(rand.NewPCG(seed, uint64(i))), model: model{}}
 				e.play(i)
 			})
 		}

@@ -22,7 +22,7 @@ import (
 // Each must succeed, or be refused because a newer one was faster.
 func TestQueuedPipelinesEndOnTheNewestCommit(t *testing.T) {
 	fixture.SkipWithoutProgram(t, "git")
-	w := newWorld(t, startPlane(t, "--without-controllers"), "queue")
+	w := newTestbed(t, startPlane(t, "--without-controllers"), "queue")
 	seed, trials := readSteps(t, 20)
 	random, refused := rand.New(rand.NewPCG(seed, 0)), 0
 	git := func(args ...string) {
@@ -57,7 +57,7 @@ func TestQueuedPipelinesEndOnTheNewestCommit(t *testing.T) {
 }
 
 // runQueued applies each file while the test holds the lock. It releases the lock when all runs wait for it.
-func (w *world) runQueued(t *testing.T, files []string) (outcomes []outcome) {
+func (w *testbed) runQueued(t *testing.T, files []string) (outcomes []outcome) {
 	t.Helper()
 	session, err := w.store(t).Begin(t.Context(), state.Address{Manifest: w.id}, "apply")
 	require.NoError(t, err)

@@ -27,7 +27,7 @@ func TestRandomFaults(t *testing.T) {
 	require.NoError(t, err)
 	seed := seedOf(t)
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := newWorld(t, startPlane(t, "--without-controllers"), "random")
+	w := newTestbed(t, startPlane(t, "--without-controllers"), "random")
 	files := []string{w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())}
 	w.must(t, w.apply(files[1])...)
 	two := w.snapshot(t)

@@ -118,7 +118,7 @@ func (m *recovery) breakRelease(f files) files {
 }
 
 // writeChart returns the command that applies the files as a chart.
-func writeChart(t *testing.T, w *world, f files, flags ...string) []string {
+func writeChart(t *testing.T, w *testbed, f files, flags ...string) []string {
 	t.Helper()
 	require.NoError(t, os.MkdirAll(filepath.Join(w.home, "chart", "templates"), 0o700))
 	w.write(t, "chart/Chart.yaml", "{apiVersion: v2, name: app, version: 1.0.0}")
@@ -132,14 +132,14 @@ func writeChart(t *testing.T, w *world, f files, flags ...string) []string {
 
 func (m *recovery) release(f files) {
 	for _, side := range m.sides() {
-		side.finish(side.prepare(m.t, writeChart(m.t, side.world, f)...), nil)
+		side.finish(side.prepare(m.t, writeChart(m.t, side.testbed, f)...), nil)
 	}
 }
 
 func (m *recovery) fail(f files) {
 	for _, side := range m.sides() {
 		flag := fmt.Sprint("--atomic=", side == m.atomic)
-		o := side.prepare(m.t, writeChart(m.t, side.world, f, flag, "--wait-timeout=200ms")...).run(m.t)
+		o := side.prepare(m.t, writeChart(m.t, side.testbed, f, flag, "--wait-timeout=200ms")...).run(m.t)
 		m.t.Logf("a broken release with %s: %s", flag, endOf(o))
 		require.Contains(m.t, []int{1, 3}, o.code, o.text)
 		require.NotContains(m.t, o.text, "could not be rolled back")
@@ -157,7 +157,7 @@ func (m *recovery) stop(f files) {
 	f[""] = strings.Replace(f[""], "kind: Config,", "kind: Config, "+groupOfOthers+",", 1)
 	signal := pick(m.random, []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL})
 	for _, side := range m.sides() {
-		run := side.prepare(m.t, writeChart(m.t, side.world, f, fmt.Sprint("--atomic=", side == m.atomic))...)
+		run := side.prepare(m.t, writeChart(m.t, side.testbed, f, fmt.Sprint("--atomic=", side == m.atomic))...)
 		require.NoError(m.t, run.command.Start())
 		deployments := side.client.Resource(deploymentResource).Namespace(side.id)
 		require.Eventually(m.t, func() bool {
@@ -218,8 +218,8 @@ func newRecovery(t *testing.T, p, twin plane, seed uint64) *recovery {
 	m := &recovery{
 		t:        t,
 		random:   rand.New(rand.NewPCG(seed, 1)),
-		atomic:   &past{world: newWorld(t, p, id), t: t, name: id},
-		manual:   &past{world: newWorld(t, twin, id), t: t, name: id},
+		atomic:   &past{testbed: newTestbed(t, p, id), t: t, name: id},
+		manual:   &past{testbed: newTestbed(t, twin, id), t: t, name: id},
 		versions: 1,
 	}
 	m.release(m.newFiles())

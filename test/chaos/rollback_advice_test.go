@@ -42,7 +42,7 @@ type onCall struct {
 
 func newOnCall(t *testing.T, p plane, seed uint64) *onCall {
 	t.Helper()
-	return &onCall{project: &project{world: newWorld(t, p, "advice"), t: t, random: rand.New(rand.NewPCG(seed, 7))}}
+	return &onCall{project: &project{testbed: newTestbed(t, p, "advice"), t: t, random: rand.New(rand.NewPCG(seed, 7))}}
 }
 
 // playIncident takes the kinds of incidents in turn, so that a short run has each.

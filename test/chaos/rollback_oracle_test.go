@@ -86,7 +86,7 @@ var anyLabel = regexp.MustCompile(`applyset-[\w-]+-v1`)
 
 // checkRollback rolls back with --prune, and compares the objects with those of the twin.
 func (m *past) checkRollback(number int) {
-	read := func(w *world) map[string]string {
+	read := func(w *testbed) map[string]string {
 		all := w.readObjects(m.t)
 		for name, text := range all {
 			all[name] = anyLabel.ReplaceAllString(text, "APPLYSET")
@@ -94,10 +94,10 @@ func (m *past) checkRollback(number int) {
 		delete(all, "ConfigMap ID/side")
 		return all
 	}
-	target, before := m.revisions[number], read(m.world)
+	target, before := m.revisions[number], read(m.testbed)
 	m.twin.must(m.t, m.twin.apply(m.twin.write(m.t, "files.yaml", target.files.String()))...)
 	m.rollBack(number, nil, true)
-	got, want := read(m.world), expectRollback(read(m.twin), before)
+	got, want := read(m.testbed), expectRollback(read(m.twin), before)
 	for _, name := range target.leftSecrets { // a rollback leaves them as they are
 		require.Equal(m.t, secretData.FindString(before[name]), secretData.FindString(got[name]))
 		delete(got, name)

@@ -69,7 +69,7 @@ func (f projectFiles) isBroken() bool {
 // project plays releases of three manifests. A release must fail exactly if it has a broken migration. The advised
 // rollback must restore the last release that has succeeded, without running a Job.
 type project struct {
-	*world
+	*testbed
 	t      *testing.T
 	random *rand.Rand
 	files  projectFiles
@@ -83,7 +83,7 @@ type project struct {
 
 func newProject(t *testing.T, p plane, seed uint64) *project {
 	t.Helper()
-	m := &project{world: newWorld(t, p, "project"), t: t, random: rand.New(rand.NewPCG(seed, 3))}
+	m := &project{testbed: newTestbed(t, p, "project"), t: t, random: rand.New(rand.NewPCG(seed, 3))}
 	m.files = projectFiles{map[string]setting{}, map[string]migration{}}
 	for _, name := range listProjectManifests() {
 		m.files.settings[name] = setting{name, "first"}

@@ -44,7 +44,7 @@ type imageTags map[string]int
 // adoptedCharts plays incidents of releases that were taken over from Helm. In each, one manifest stays broken for some
 // runs, and a rollback names a random subset of the manifests.
 type adoptedCharts struct {
-	*world
+	*testbed
 	t      *testing.T
 	random *rand.Rand
 	// releases has the tags after each run of the incident.
@@ -53,7 +53,7 @@ type adoptedCharts struct {
 
 func newAdoptedCharts(t *testing.T, p plane, seed uint64) *adoptedCharts {
 	t.Helper()
-	m := &adoptedCharts{world: newWorld(t, p, "shop"), t: t, random: rand.New(rand.NewPCG(seed, 4))}
+	m := &adoptedCharts{testbed: newTestbed(t, p, "shop"), t: t, random: rand.New(rand.NewPCG(seed, 4))}
 	require.NoError(t, os.MkdirAll(filepath.Join(m.home, "chart", "templates"), 0o700))
 	m.write(t, "chart/templates/all.yaml", shopTemplate)
 	chart := filepath.Dir(m.write(t, "chart/Chart.yaml", "{apiVersion: v2, name: ID, version: 1.0.0}"))

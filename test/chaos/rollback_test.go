@@ -70,10 +70,10 @@ func TestRollbacksFollowTheModel(t *testing.T) {
 
 // past is a manifest with the objects of its good revisions.
 type past struct {
-	*world
+	*testbed
 	t      *testing.T
 	random *rand.Rand
-	twin   *world
+	twin   *testbed
 	// name is the manifest. side has the files of a second one.
 	name, side string
 	revisions  map[int]*ran
@@ -91,7 +91,7 @@ type ran struct {
 func newPast(t *testing.T, p, twin plane, id string, seed uint64) *past {
 	t.Helper()
 	m := &past{
-		world: newWorld(t, p, id), twin: newWorld(t, twin, id), t: t, random: rand.New(rand.NewPCG(seed, uint64(len(id)))),
+		testbed: newTestbed(t, p, id), twin: newTestbed(t, twin, id), t: t, random: rand.New(rand.NewPCG(seed, uint64(len(id)))),
 		name: id, revisions: map[int]*ran{},
 	}
 	m.applyAll(randomFiles(m.random), nil)

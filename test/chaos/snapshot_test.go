@@ -24,14 +24,14 @@ import (
 // key.
 var hashes = regexp.MustCompile(`\b[0-9a-f]{64}\b`)
 
-// snapshot is the state of a world in the cluster, with ID instead of its name.
+// snapshot is the state of a testbed in the cluster, with ID instead of its name.
 type snapshot struct {
 	Objects map[string]string
 	Entries map[string]string
 }
 
 // kinds returns the kinds in the files.
-func (w *world) kinds() []schema.GroupVersionResource {
+func (w *testbed) kinds() []schema.GroupVersionResource {
 	return []schema.GroupVersionResource{
 		{Version: "v1", Resource: "configmaps"},
 		{Version: "v1", Resource: "secrets"},
@@ -44,7 +44,7 @@ func (w *world) kinds() []schema.GroupVersionResource {
 
 // snapshot reads all objects and the record. It checks that no lock is left, that the record is
 // complete, and that its last run has succeeded.
-func (w *world) snapshot(t *testing.T) snapshot {
+func (w *testbed) snapshot(t *testing.T) snapshot {
 	t.Helper()
 	s := snapshot{Objects: w.readObjects(t), Entries: map[string]string{}}
 	w.addRecord(t, &s)
@@ -52,7 +52,7 @@ func (w *world) snapshot(t *testing.T) snapshot {
 }
 
 // readObjects returns the objects of a snapshot.
-func (w *world) readObjects(t *testing.T) map[string]string {
+func (w *testbed) readObjects(t *testing.T) map[string]string {
 	t.Helper()
 	s := snapshot{Objects: map[string]string{}}
 	for _, gvr := range w.kinds() {
@@ -75,7 +75,7 @@ func (w *world) readObjects(t *testing.T) map[string]string {
 	return s.Objects
 }
 
-func (w *world) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {
+func (w *testbed) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {
 	t.Helper()
 	ref := object.RefOf(u.Object)
 	if state.IsSecretHistory(ref) { // it depends on the earlier runs
@@ -102,7 +102,7 @@ func (w *world) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {
 }
 
 // store reads records like the plugin.
-func (w *world) store(t *testing.T) *state.Store {
+func (w *testbed) store(t *testing.T) *state.Store {
 	t.Helper()
 	flags := cluster.Flags()
 	flags.KubeConfig = &w.kubeconfig
@@ -111,7 +111,7 @@ func (w *world) store(t *testing.T) *state.Store {
 	return &state.Store{Client: client, FindMapping: client.Mapping}
 }
 
-func (w *world) addRecord(t *testing.T, s *snapshot) {
+func (w *testbed) addRecord(t *testing.T, s *snapshot) {
 	t.Helper()
 	store := w.store(t)
 	_, held, err := store.Holder(t.Context(), state.Address{Manifest: w.id})
@@ -128,15 +128,15 @@ func (w *world) addRecord(t *testing.T, s *snapshot) {
 	}
 }
 
-func (w *world) text(t *testing.T, value any) string {
+func (w *testbed) text(t *testing.T, value any) string {
 	t.Helper()
 	data, err := json.Marshal(value)
 	require.NoError(t, err)
 	return w.anonymous(string(data))
 }
 
-// anonymous replaces the world's name in a text, and the label that depends on it.
-func (w *world) anonymous(text string) string {
+// anonymous replaces the testbed's name in a text, and the label that depends on it.
+func (w *testbed) anonymous(text string) string {
 	text = strings.ReplaceAll(text, state.ApplySetID(state.StateName(w.id), state.Namespace), "APPLYSET")
 	return strings.ReplaceAll(text, w.id, "ID")
 }

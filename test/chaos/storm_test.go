@@ -102,7 +102,7 @@ func TestRunsSurviveServerFaults(t *testing.T) {
 			id := fmt.Sprintf("storm%d", n)
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				w := newWorld(t, p, id)
+				w := newTestbed(t, p, id)
 				one, two := w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())
 				w.must(t, w.apply(one)...)
 				run := w.prepare(t, w.apply(two)...)
@@ -123,10 +123,10 @@ func TestRunsSurviveServerFaults(t *testing.T) {
 	t.Run("restart of the server", func(t *testing.T) { restarted(t, p, want) })
 }
 
-// undisturbed returns the state after the second version in a separate world.
+// undisturbed returns the state after the second version in a separate testbed.
 func undisturbed(t *testing.T, p plane) snapshot {
 	t.Helper()
-	w := newWorld(t, p, "calm")
+	w := newTestbed(t, p, "calm")
 	w.must(t, w.apply(w.write(t, "one.yaml", before()))...)
 	w.must(t, w.apply(w.write(t, "two.yaml", after()))...)
 	return w.snapshot(t).hashless()
@@ -134,7 +134,7 @@ func undisturbed(t *testing.T, p plane) snapshot {
 
 // restarted kills and restarts the server during a run. The run must wait for the server.
 func restarted(t *testing.T, p plane, want snapshot) {
-	w := newWorld(t, p, "restarted")
+	w := newTestbed(t, p, "restarted")
 	one, two := w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())
 	w.must(t, w.apply(one)...)
 	run := w.prepare(t, w.apply(two, "--concurrency", "1")...)
@@ -153,7 +153,7 @@ func restarted(t *testing.T, p plane, want snapshot) {
 }
 
 // valueOf returns data.value of a ConfigMap.
-func (w *world) valueOf(t *testing.T, name string) string {
+func (w *testbed) valueOf(t *testing.T, name string) string {
 	t.Helper()
 	u, err := w.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}).Namespace(w.id).Get(t.Context(), name, metav1.GetOptions{})
 	require.NoError(t, err)
@@ -163,7 +163,7 @@ func (w *world) valueOf(t *testing.T, name string) string {
 }
 
 // waitFor polls until ok returns true. It fails if the run ends before that.
-func (w *world) waitFor(t *testing.T, run *started, what string, ok func() bool) {
+func (w *testbed) waitFor(t *testing.T, run *started, what string, ok func() bool) {
 	t.Helper()
 	for range 600 {
 		if ok() {
@@ -181,10 +181,10 @@ func (w *world) waitFor(t *testing.T, run *started, what string, ok func() bool)
 // an error that names the obstacle. Without the obstacle, the next run must succeed.
 func TestRunsReportObstacles(t *testing.T) {
 	p := startPlane(t)
-	t.Run("a quota", func(t *testing.T) { quota(t, newWorld(t, p, "quota")) })
-	t.Run("a terminating namespace", func(t *testing.T) { terminating(t, newWorld(t, p, "leaving")) })
-	t.Run("a broken API", func(t *testing.T) { brokenAPI(t, newWorld(t, p, "broken")) })
-	t.Run("webhooks", func(t *testing.T) { webhooks(t, newWorld(t, p, "hooked")) })
+	t.Run("a quota", func(t *testing.T) { quota(t, newTestbed(t, p, "quota")) })
+	t.Run("a terminating namespace", func(t *testing.T) { terminating(t, newTestbed(t, p, "leaving")) })
+	t.Run("a broken API", func(t *testing.T) { brokenAPI(t, newTestbed(t, p, "broken")) })
+	t.Run("webhooks", func(t *testing.T) { webhooks(t, newTestbed(t, p, "hooked")) })
 }
 
 // many returns n ConfigMaps.
@@ -199,7 +199,7 @@ func many(n int, value string) string {
 // quota: a controller updates the quota while objects are created, which causes conflicts. The run
 // must repeat these requests. Exceeding the quota is an error, and a later run with a higher quota
 // succeeds.
-func quota(t *testing.T, w *world) {
+func quota(t *testing.T, w *testbed) {
 	quotas := schema.GroupVersionResource{Version: "v1", Resource: "resourcequotas"}
 	w.create(t, quotas, `{"apiVersion":"v1","kind":"ResourceQuota","metadata":{"name":"q","namespace":"quota"},"spec":{"hard":{"count/configmaps":"30"}}}`)
 	require.Eventually(t, func() bool {
@@ -222,7 +222,7 @@ func quota(t *testing.T, w *world) {
 }
 
 // terminating: nothing can be created in a namespace that is being deleted.
-func terminating(t *testing.T, w *world) {
+func terminating(t *testing.T, w *testbed) {
 	maps := schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}
 	w.create(t, maps, `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"held","namespace":"leaving","finalizers":["chaos.example/held"]}}`)
 	namespaces := schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}
@@ -244,7 +244,7 @@ func terminating(t *testing.T, w *world) {
 }
 
 // brokenAPI: an API group without any objects of the run is unavailable.
-func brokenAPI(t *testing.T, w *world) {
+func brokenAPI(t *testing.T, w *testbed) {
 	services := schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}
 	w.create(t, services, `{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","metadata":{"name":"v1.away.chaos.example"},
 		"spec":{"group":"away.chaos.example","version":"v1","groupPriorityMinimum":100,"versionPriority":100,"insecureSkipTLSVerify":true,
@@ -260,7 +260,7 @@ func brokenAPI(t *testing.T, w *world) {
 }
 
 // present returns the names of the existing objects of the files.
-func (w *world) present(t *testing.T) []string {
+func (w *testbed) present(t *testing.T) []string {
 	t.Helper()
 	var out []string
 	for _, gvr := range w.kinds() {

@@ -66,7 +66,7 @@ func (h *hook) configuration(name, namespace string) string {
 
 // webhooks: a run waits for a webhook that is slow at first. A webhook that never answers is an
 // error with its name until it is deleted.
-func webhooks(t *testing.T, w *world) {
+func webhooks(t *testing.T, w *testbed) {
 	gvr := schema.GroupVersionResource{Group: "admissionregistration.k8s.io", Version: "v1", Resource: "validatingwebhookconfigurations"}
 	remove := func(name string) {
 		require.NoError(t, w.client.Resource(gvr).Delete(t.Context(), name, metav1.DeleteOptions{}))
@@ -97,7 +97,7 @@ func webhooks(t *testing.T, w *world) {
 }
 
 // poke creates a ConfigMap as a dry run, so that the server calls the webhook.
-func (w *world) poke(t *testing.T) error {
+func (w *testbed) poke(t *testing.T) error {
 	t.Helper()
 	gvr := schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}
 	u := &unstructured.Unstructured{}

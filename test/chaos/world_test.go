@@ -21,8 +21,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// world is a namespace with the files of one manifest. Both have the same name.
-type world struct {
+// testbed is a namespace with the files of one manifest. Both have the same name.
+type testbed struct {
 	plane
 	id     string
 	home   string
@@ -31,22 +31,22 @@ type world struct {
 	runs   int
 }
 
-// newWorld creates the namespace.
-func newWorld(t *testing.T, p plane, id string) *world {
+// newTestbed creates the namespace.
+func newTestbed(t *testing.T, p plane, id string) *testbed {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", p.kubeconfig)
 	require.NoError(t, err)
 	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
 	client, err := dynamic.NewForConfig(config)
 	require.NoError(t, err)
-	w := &world{plane: p, id: id, home: t.TempDir(), client: client, config: config}
+	w := &testbed{plane: p, id: id, home: t.TempDir(), client: client, config: config}
 	w.create(t, schema.GroupVersionResource{Version: "v1", Resource: "namespaces"},
 		fmt.Sprintf(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":%q}}`, id))
 	return w
 }
 
 // create creates an object with another field manager.
-func (w *world) create(t *testing.T, gvr schema.GroupVersionResource, text string) {
+func (w *testbed) create(t *testing.T, gvr schema.GroupVersionResource, text string) {
 	t.Helper()
 	var u unstructured.Unstructured
 	require.NoError(t, u.UnmarshalJSON([]byte(text)))
@@ -54,8 +54,8 @@ func (w *world) create(t *testing.T, gvr schema.GroupVersionResource, text strin
 	require.NoError(t, err)
 }
 
-// write writes a file into the home directory. It replaces ID by the world's name.
-func (w *world) write(t *testing.T, name, text string) string {
+// write writes a file into the home directory. It replaces ID by the testbed's name.
+func (w *testbed) write(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(w.home, name)
 	require.NoError(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, "ID", w.id)), 0o600))
@@ -81,13 +81,13 @@ type started struct {
 const longestRun = 5 * time.Minute
 
 // prepare returns a run without starting it, so that rules can be added before.
-func (w *world) prepare(t *testing.T, args ...string) *started {
+func (w *testbed) prepare(t *testing.T, args ...string) *started {
 	t.Helper()
 	return w.prepareFor(t, longestRun, args...)
 }
 
 // prepareFor is prepare with another time limit.
-func (w *world) prepareFor(t *testing.T, limit time.Duration, args ...string) *started {
+func (w *testbed) prepareFor(t *testing.T, limit time.Duration, args ...string) *started {
 	t.Helper()
 	w.runs++
 	s := &started{
@@ -123,13 +123,13 @@ func (s *started) run(t *testing.T) outcome {
 	return s.end(t)
 }
 
-// apply returns the arguments that apply a file as the world's manifest.
-func (w *world) apply(file string, more ...string) []string {
+// apply returns the arguments that apply a file as the testbed's manifest.
+func (w *testbed) apply(file string, more ...string) []string {
 	return append([]string{"apply", "--yes", "-f", file, "--manifest", w.id, "-n", w.id, "--prune", "--prune-protected", "--summary"}, more...)
 }
 
 // must performs a run without faults, which must succeed.
-func (w *world) must(t *testing.T, args ...string) outcome {
+func (w *testbed) must(t *testing.T, args ...string) outcome {
 	t.Helper()
 	o := w.prepare(t, args...).run(t)
 	require.Equal(t, 0, o.code, "kubectl-tazuna %q: %s", args, o.text)
@@ -138,7 +138,7 @@ func (w *world) must(t *testing.T, args ...string) outcome {
 
 // recover does what a user would do after a run with an unknown result: repeat it. It removes the
 // lock first, since otherwise the run would wait until the lock of the killed run has expired.
-func (w *world) recover(t *testing.T, file string) {
+func (w *testbed) recover(t *testing.T, file string) {
 	t.Helper()
 	w.must(t, "state", "unlock", "--yes", "--force", w.id)
 	w.must(t, w.apply(file)...)
@@ -159,7 +159,7 @@ func readSteps(t *testing.T, usual int) (seed uint64, steps int) {
 }
 
 // callTool runs kubectl or helm in the namespace.
-func (w *world) callTool(t *testing.T, program string, args ...string) {
+func (w *testbed) callTool(t *testing.T, program string, args ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), longestRun)
 	defer cancel()

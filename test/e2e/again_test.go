@@ -81,20 +81,20 @@ func (run *script) prepareAgain(env *testscript.Env) error {
 	env.Defer(func() {
 		// A script that was skipped, or that failed at its first apply, has run none.
 		if a := run.again; a.done > 0 && a.done < a.applies || a.destroyed > 0 && a.destroyed < a.destroys {
-			run.unasked.add(name)
+			run.unrepeatedScripts.add(name)
 		}
 	})
 	return nil
 }
 
-// unasked has the scripts whose last apply wasn't repeated. Either they failed before it, or
+// unrepeatedScripts has the scripts whose last apply wasn't repeated. Either they failed before it, or
 // readAgain counts their lines wrongly.
-type unasked struct {
+type unrepeatedScripts struct {
 	mu    sync.Mutex
 	names []string
 }
 
-func (u *unasked) add(name string) {
+func (u *unrepeatedScripts) add(name string) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.names = append(u.names, name)

@@ -14,7 +14,7 @@ import (
 func TestChartScriptsWithFlags(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t)
-	s.unasked = &unasked{}
+	s.unrepeatedScripts = &unrepeatedScripts{}
 	var files []string
 	for _, name := range []string{"chart-hook-that-hangs", "chart-hooks-are-not-objects", "chart-lookup", "chart-object-becomes-hook"} {
 		path, err := findScript(name)

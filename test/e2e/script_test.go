@@ -25,9 +25,9 @@ func TestScripts(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	main := readMainScripts(t)
-	s.unasked = &unasked{}
+	s.unrepeatedScripts = &unrepeatedScripts{}
 	t.Cleanup(func() {
-		assert.Empty(t, s.unasked.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
+		assert.Empty(t, s.unrepeatedScripts.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
 	})
 	s.linked = newLinkedKubectl(t, s.kubeconfig)
 	s.spare = newSpareSites(t)

@@ -23,8 +23,8 @@ type site struct {
 	bin          string // directory of the programs
 	kubeconfig   string // of the administrator
 	controlplane string // directory of the control plane
-	// unasked has the scripts whose last run wasn't repeated; set by TestScripts.
-	unasked *unasked
+	// unrepeatedScripts has the scripts whose last run wasn't repeated; set by TestScripts.
+	unrepeatedScripts *unrepeatedScripts
 	// linked and spare are set by TestScripts too.
 	linked *linkedKubectl
 	spare  *spareSites

@@ -191,16 +191,16 @@ func compareEnvironments(desired, old *side, selected string) {
 func placeNamesakes(sides ...[]object.Object) {
 	isRepeated := map[object.Ref]bool{}
 	for _, objects := range sides {
-		homes := map[object.Ref]string{}
+		defaultNamespaces := map[object.Ref]string{}
 		for _, o := range objects {
-			home, isSeen := homes[o.Ref()]
-			isRepeated[o.Ref()] = isRepeated[o.Ref()] || (isSeen && home != o.Home)
-			homes[o.Ref()] = o.Home
+			defaultNamespace, isSeen := defaultNamespaces[o.Ref()]
+			isRepeated[o.Ref()] = isRepeated[o.Ref()] || (isSeen && defaultNamespace != o.DefaultNamespace)
+			defaultNamespaces[o.Ref()] = o.DefaultNamespace
 		}
 	}
 	for _, o := range slices.Concat(sides...) {
 		if isRepeated[o.Ref()] && o.ScopeUnknown {
-			o.Unstructured().SetNamespace(o.Home)
+			o.Unstructured().SetNamespace(o.DefaultNamespace)
 		}
 	}
 }

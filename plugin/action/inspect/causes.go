@@ -41,7 +41,7 @@ type foundCause struct {
 }
 
 // findCauses updates the causes of the objects that aren't ready.
-func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectStatus) {
+func (r *Set) findCauses(ctx context.Context, l statusReader, objects []*facts.ObjectStatus) {
 	known := r.causes
 	now := r.Loader.Clock.Now()
 	r.causes = map[state.Key]*foundCause{}
@@ -77,7 +77,7 @@ func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectSta
 }
 
 // scrubReason masks the message of an operator, which may quote any Secret that it reads, or the values of a Pod.
-func (l look) scrubReason(reason string) string {
+func (l statusReader) scrubReason(reason string) string {
 	finder, err := l.newFinder()
 	if err != nil {
 		return mask.Hidden

@@ -52,7 +52,7 @@ type foundDifferences struct {
 }
 
 // addDifferences compares each workload in trouble with the time when it was ready, and improves its next step.
-func (r *Set) addDifferences(ctx context.Context, l look, m *facts.ManifestStatus, commands cause.Commands, readPast func() foundPast) {
+func (r *Set) addDifferences(ctx context.Context, l statusReader, m *facts.ManifestStatus, commands cause.Commands, readPast func() foundPast) {
 	troubled := slice.Filter(listObjects(*m), func(o *facts.ObjectStatus) bool { return r.findPodCause(o) != nil })
 	troubled = troubled[:min(len(troubled), maxCauses)]
 	if len(troubled) == 0 {
@@ -126,7 +126,7 @@ func (r *Set) findPodCause(o *facts.ObjectStatus) *cause.Cause {
 	if c := r.causes[o.Key]; c != nil {
 		all = append(all, &c.Cause)
 	} else if o.Live != nil {
-		for _, w := range r.survey.Warnings[object.RefOf(o.Live.Object)] {
+		for _, w := range r.warningsCache.Warnings[object.RefOf(o.Live.Object)] {
 			all = append(all, w.Cause)
 		}
 	}
@@ -139,7 +139,7 @@ func (r *Set) findPodCause(o *facts.ObjectStatus) *cause.Cause {
 }
 
 // findRecorded returns the recorded owner of a Pod that the user has named, if it can be read. Otherwise it returns live.
-func (r *Set) findRecorded(ctx context.Context, l look, live *unstructured.Unstructured) *unstructured.Unstructured {
+func (r *Set) findRecorded(ctx context.Context, l statusReader, live *unstructured.Unstructured) *unstructured.Unstructured {
 	if r.pod == nil {
 		return live
 	}
@@ -161,7 +161,7 @@ func spellRepair(found foundDifferences, commands cause.Commands) string {
 	case found.Repair.RollbackTo > 0:
 		return found.rollback
 	}
-	return found.Repair.Cure.Spell(commands)
+	return found.Repair.Remedy.Spell(commands)
 }
 
 // replaceNext leaves the steps of other warnings.

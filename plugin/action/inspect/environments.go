@@ -74,7 +74,7 @@ func (r *Set) findUnlisted(ctx context.Context, t targeting.Target, all []state.
 	}
 	rec, err := r.Reader.Find(ctx, t.Manifest, t.Qualifier)
 	if err != nil { // Read reports it
-		return state.Address{Manifest: t.Manifest, Qualifier: t.Qualifier, Home: t.Home}
+		return state.Address{Manifest: t.Manifest, Qualifier: t.Qualifier, RecordNamespace: t.RecordNamespace}
 	}
 	return rec.Address()
 }

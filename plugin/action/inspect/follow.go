@@ -45,7 +45,7 @@ func (r *Set) FollowStatus(
 		case cluster.JudgeRead(connectionErr) == cluster.ReadDenied:
 			return connectionErr
 		default:
-			r.survey = survey{}
+			r.warningsCache = warningsCache{}
 		}
 		if ctx.Err() != nil { // the causes only say that their requests were cancelled
 			return ctx.Err()

@@ -107,7 +107,7 @@ func (r *Set) indexOwners(records []*state.Record) (map[object.Ref]*state.Record
 }
 
 // describePods adds the masked trouble of each Pod in a tree, or else its last restart.
-func describePods(ctx context.Context, l look, all []facts.Dependent) error {
+func describePods(ctx context.Context, l statusReader, all []facts.Dependent) error {
 	for i, d := range all {
 		if d.PodFacts == nil || (d.Status == inventory.Ready && d.Restarts == 0) {
 			continue

@@ -67,13 +67,13 @@ func (r *Set) isOfProject(h state.Header) bool {
 	return isInFile && (len(tags) == 0 || sets.New(m.Tags...).HasAny(tags...))
 }
 
-// addDeclaredHomes adds the records of the environments that have a recordNamespace.
-func (r *Set) addDeclaredHomes(ctx context.Context, names []string) error {
+// addDeclaredNamespaces adds the records of the environments that have a recordNamespace.
+func (r *Set) addDeclaredNamespaces(ctx context.Context, names []string) error {
 	for _, e := range r.Loaded.File.Declared {
 		if e.RecordNamespace == "" || e.IsPattern() {
 			continue
 		}
-		headers, err := r.ListOtherHomes(ctx, e.RecordNamespace)
+		headers, err := r.ListOtherNamespaces(ctx, e.RecordNamespace)
 		if apierrors.IsForbidden(err) {
 			r.Loader.Note("not checked: environment %s, because the records in namespace %s can't be listed", e.Name, e.RecordNamespace)
 			continue
@@ -81,7 +81,7 @@ func (r *Set) addDeclaredHomes(ctx context.Context, names []string) error {
 		if err != nil {
 			return err
 		}
-		r.addFromOtherHomes(ctx, headers, names)
+		r.addFromOtherNamespaces(ctx, headers, names)
 	}
 	return nil
 }

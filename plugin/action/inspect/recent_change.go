@@ -26,7 +26,7 @@ type foundChange struct {
 }
 
 // addChanges names the recent change of each workload in trouble.
-func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus, readPast func() foundPast) {
+func (r *Set) addChanges(ctx context.Context, l statusReader, m facts.ManifestStatus, readPast func() foundPast) {
 	own := cmp.Or(m.Record.FieldManager, plan.DefaultFieldManager)
 	searches := 0
 	for _, o := range listObjects(m) {
@@ -54,7 +54,7 @@ func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus, re
 
 // listChanges returns the last write of each manager. It leaves out the objects that can't be read, and the
 // controllers of the workload.
-func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstructured, own string) []facts.Change {
+func (r *Set) listChanges(ctx context.Context, l statusReader, live *unstructured.Unstructured, own string) []facts.Change {
 	all := listWrites(r.findRecorded(ctx, l, live).Object, func(a compare.Author) bool {
 		return a.Manager == own || r.Rules.IsByHand(a.Manager, a.Operation)
 	})

@@ -56,7 +56,7 @@ func (s *ownRecords) readCurrentHistory(ctx context.Context, at state.Address) (
 	if err != nil || !rec.Exists {
 		return nil, err
 	}
-	return history.Read(ctx, s.Store.At(rec.Home), rec, mask.Hasher{})
+	return history.Read(ctx, s.Store.At(rec.RecordNamespace), rec, mask.Hasher{})
 }
 
 // listNeighbours returns the manifests that may share runs with a record: those of its file, or else of its project.
@@ -67,7 +67,7 @@ func (s *ownRecords) listNeighbours(ctx context.Context, rec *state.Record) (nam
 	if s.Loaded.Path != "" && slices.Contains(names, rec.Manifest) {
 		return names
 	}
-	headers, err := s.ReaderAt(rec.Home).List(ctx)
+	headers, err := s.ReaderAt(rec.RecordNamespace).List(ctx)
 	if err != nil || rec.Project == "" { // the failed runs still name their manifests
 		return nil
 	}

@@ -56,10 +56,10 @@ type Set struct {
 	environments map[string][]string
 	targets      map[state.Address]targeting.Target
 	// lastRead has the records that were read, without the Filter. A second Read skips the cache, so a watch sees changes.
-	lastRead map[state.Address]*state.Record
-	causes   map[state.Key]*foundCause
-	changes  map[state.Key]foundChange
-	survey   survey
+	lastRead      map[state.Address]*state.Record
+	causes        map[state.Key]*foundCause
+	changes       map[state.Key]foundChange
+	warningsCache warningsCache
 	// pasts and differences save the reads of a watch.
 	pasts       map[state.Address]foundPast
 	differences map[state.Key]foundDifferences
@@ -116,14 +116,14 @@ func Find(ctx context.Context, loader *input.Loader, s input.Source, scope Scope
 	if scope.FiltersObjects {
 		r.Filter.Namespace = r.namespace
 	}
-	if scope.HasTeams && r.Store.Home == "" {
+	if scope.HasTeams && r.Store.RecordNamespace == "" {
 		return r, r.addManifestsAndTeams(ctx, names)
 	}
 	if err := r.addManifests(ctx, names); err != nil {
 		return nil, err
 	}
 	if scope.HasWholeProject && r.coversProject() {
-		return r, r.addDeclaredHomes(ctx, names)
+		return r, r.addDeclaredNamespaces(ctx, names)
 	}
 	return r, nil
 }
@@ -143,7 +143,7 @@ func (r *Set) addManifestsAndTeams(ctx context.Context, names []string) error {
 	if !hasTeamRecords || !isMissingOrForbidden(defaultErr) {
 		return defaultErr
 	}
-	r.Loader.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.Home, defaultErr)
+	r.Loader.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.RecordNamespace, defaultErr)
 	return nil
 }
 
@@ -229,7 +229,7 @@ func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 		return false
 	}
 	return !slices.ContainsFunc(r.Records, func(at state.Address) bool {
-		rec, err := r.ReaderAt(at.Home).Read(ctx, at)
+		rec, err := r.ReaderAt(at.RecordNamespace).Read(ctx, at)
 		return err == nil && len(inventory.Filter{Object: word}.Of(ctx, r.Client, rec).Entries) > 0
 	})
 }

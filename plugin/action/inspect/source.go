@@ -50,16 +50,16 @@ type ownRecords struct {
 	*records.Lookup
 	// readRecord also reports the state of a record to the user.
 	readRecord func(context.Context, state.Address) (*state.Record, error)
-	keys       cluster.Cache[state.Home, []byte]
+	keys       cluster.Cache[state.RecordNamespace, []byte]
 	histories  *historyCache
 }
 
 func (s *ownRecords) Read(ctx context.Context, at state.Address) (*state.Record, error) {
-	return s.ReaderAt(at.Home).Read(ctx, at)
+	return s.ReaderAt(at.RecordNamespace).Read(ctx, at)
 }
 
 func (s *ownRecords) ReadAgain(ctx context.Context, at state.Address) (*state.Record, error) {
-	return s.Store.At(at.Home).Read(ctx, at)
+	return s.Store.At(at.RecordNamespace).Read(ctx, at)
 }
 
 func (s *ownRecords) ReadHistory(ctx context.Context, at state.Address) (*history.History, error) {
@@ -82,7 +82,7 @@ func (s *ownRecords) readWithHasher(ctx context.Context, at state.Address, hashe
 	if !rec.Exists {
 		return &history.History{Manifest: at.Manifest}, nil
 	}
-	h, err := history.Read(ctx, s.Store.At(rec.Home), rec, hasher)
+	h, err := history.Read(ctx, s.Store.At(rec.RecordNamespace), rec, hasher)
 	switch {
 	case apierrors.IsForbidden(err):
 		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s` shows the last run without it",
@@ -94,14 +94,14 @@ func (s *ownRecords) readWithHasher(ctx context.Context, at state.Address, hashe
 }
 
 func (s *ownRecords) Hasher(ctx context.Context, at state.Address) (mask.Hasher, error) {
-	key, err := s.keys.Get(at.Home, func() ([]byte, error) { return s.Store.At(at.Home).HashKey(ctx, false) })
+	key, err := s.keys.Get(at.RecordNamespace, func() ([]byte, error) { return s.Store.At(at.RecordNamespace).HashKey(ctx, false) })
 	return state.NewHasher(key, err), err
 }
 
 func (*ownRecords) Secrets(...state.Address) *mask.Secrets { return nil }
 
 func (s *ownRecords) IsRunning(ctx context.Context, at state.Address) bool {
-	return s.Store.At(at.Home).IsRunning(ctx, at)
+	return s.Store.At(at.RecordNamespace).IsRunning(ctx, at)
 }
 
 // ListMarkers returns the first ConfigMap of each record.
@@ -111,7 +111,7 @@ func (*ownRecords) ListMarkers(all []state.Address) (markers []state.Entry) {
 			Manifest:  at.Manifest,
 			Version:   "v1",
 			Kind:      "ConfigMap",
-			Namespace: at.Home.String(),
+			Namespace: at.RecordNamespace.String(),
 			Name:      state.StateName(at.Name()),
 		}})
 	}

@@ -135,7 +135,7 @@ func (r *Set) judgeRecord(
 		Helm:         r.source.DescribeRelease(at),
 	}
 	if r.IsOfTeam(at) {
-		m.RecordNamespace = at.Home.String()
+		m.RecordNamespace = at.RecordNamespace.String()
 	}
 	m.LastRun = facts.NewLastRun(r.DescribeLastRun(ctx, rec), r.Target(at).Command)
 	drift := r.findDrift(ctx, rec, live)

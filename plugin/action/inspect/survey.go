@@ -19,28 +19,28 @@ import (
 // surveyTimeout limits the search for warnings.
 const surveyTimeout = 30 * time.Second
 
-// survey is the last search for warnings.
-type survey struct {
+// warningsCache is the last search for warnings.
+type warningsCache struct {
 	warnings.Result
 	expires     time.Time
 	wasAllReady bool
 }
 
-// look reads and masks the surroundings of the objects for one status.
-type look struct {
+// statusReader reads and masks the Pods, events and owned objects for one status.
+type statusReader struct {
 	pods      *pods.Reader
 	owned     owned.Search
 	newFinder func() (cause.Finder, error)
 }
 
-func (r *Set) newLook(ctx context.Context, reader *pods.Reader, namespaces []string) look {
+func (r *Set) newLook(ctx context.Context, reader *pods.Reader, namespaces []string) statusReader {
 	search := owned.Search{Namespaces: namespaces, WaitRules: r.Rules.WaitRules, MayListAllKinds: !r.isFollowing}
 	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx, reader, search) })
-	return look{pods: reader, owned: search, newFinder: newFinder}
+	return statusReader{pods: reader, owned: search, newFinder: newFinder}
 }
 
-// findWarnings renews the survey if it is due. The search for causes then shares its lists.
-func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) look {
+// findWarnings renews the warningsCache if it is due. The search for causes then shares its lists.
+func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) statusReader {
 	subjects := map[object.Ref]warnings.Subject{}
 	namespaces := sets.New[string]()
 	isAllReady := true
@@ -57,7 +57,7 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) l
 	}
 	namespaces.Delete("")
 	start := r.Loader.Clock.Now()
-	if start.Before(r.survey.expires) && isAllReady == r.survey.wasAllReady {
+	if start.Before(r.warningsCache.expires) && isAllReady == r.warningsCache.wasAllReady {
 		return r.newLook(ctx, pods.NewReader(r.Client), sets.List(namespaces))
 	}
 	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), sets.List(namespaces))
@@ -66,19 +66,21 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) l
 	result := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start}.Find(limited, subjects)
 	// In a large cluster, a watch repeats these lists less often.
 	pause := min(10*r.Loader.Clock.Since(start), 2*surveyTimeout)
-	r.survey = survey{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}
+	r.warningsCache = warningsCache{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}
 	return l
 }
 
 // WarningsUnchecked explains why the last status may lack warnings, or is empty.
-func (r *Set) WarningsUnchecked() string { return r.Loader.Masker(false).Scrub(r.survey.Unchecked) }
+func (r *Set) WarningsUnchecked() string {
+	return r.Loader.Masker(false).Scrub(r.warningsCache.Unchecked)
+}
 
 // addWarnings gives a ready object its warnings, and the details and the advice of the first one.
 func (r *Set) addWarnings(o *facts.ObjectStatus, commands cause.Commands) {
 	if o.Live == nil || o.Status != inventory.Ready {
 		return
 	}
-	found := r.survey.Warnings[object.RefOf(o.Live.Object)]
+	found := r.warningsCache.Warnings[object.RefOf(o.Live.Object)]
 	for _, w := range found {
 		o.Warnings = append(o.Warnings, facts.Warning{
 			Type:    w.Type,

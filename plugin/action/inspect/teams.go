@@ -13,46 +13,46 @@ import (
 // addTeams adds the readable records that teams keep in their own namespaces. It looks in one namespace, or in
 // all. Without names, it adds every manifest.
 func (r *Set) addTeams(ctx context.Context, names []string) error {
-	headers, err := r.ListOtherHomes(ctx, r.namespace)
+	headers, err := r.ListOtherNamespaces(ctx, r.namespace)
 	current, _ := r.Client.Namespace()
 	if apierrors.IsForbidden(err) && r.namespace == "" {
 		r.Loader.Note("not checked: the records that teams keep outside the namespaces %s and %s. Use -n for each namespace",
-			r.Store.Home, current)
-		headers, err = r.ListOtherHomes(ctx, current)
+			r.Store.RecordNamespace, current)
+		headers, err = r.ListOtherNamespaces(ctx, current)
 	}
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
-	r.addFromOtherHomes(ctx, headers, names)
+	r.addFromOtherNamespaces(ctx, headers, names)
 	return nil
 }
 
-// addFromOtherHomes adds the records that the command selects among some headers.
-func (r *Set) addFromOtherHomes(ctx context.Context, headers []state.Header, names []string) {
+// addFromOtherNamespaces adds the records that the command selects among some headers.
+func (r *Set) addFromOtherNamespaces(ctx context.Context, headers []state.Header, names []string) {
 	for _, h := range headers {
 		hasName := len(names) == 0 || slices.Contains(names, h.Manifest) || r.isOfProject(h)
 		if !hasName || r.IsOfOtherProject(h) || slices.Contains(r.Records, h.Address) {
 			continue
 		}
-		t, isSelected := r.resolveInOtherHome(h)
+		t, isSelected := r.resolveInOtherNamespace(h)
 		if !isSelected {
 			continue
 		}
-		if _, err := r.ReaderAt(h.Home).Read(ctx, h.Address); err != nil { // every team can write such a record
-			r.Loader.Warn("the record of manifest %s in namespace %s isn't shown: %v", h.Address, h.Home, err)
+		if _, err := r.ReaderAt(h.RecordNamespace).Read(ctx, h.Address); err != nil { // every team can write such a record
+			r.Loader.Warn("the record of manifest %s in namespace %s isn't shown: %v", h.Address, h.RecordNamespace, err)
 			continue
 		}
 		isMissing := func(at state.Address) bool {
-			return at.Home == r.Store.Home && at.Manifest == h.Manifest && !r.isRecorded(at)
+			return at.RecordNamespace == r.Store.RecordNamespace && at.Manifest == h.Manifest && !r.isRecorded(at)
 		}
 		r.Records = append(slices.DeleteFunc(r.Records, isMissing), h.Address)
 		r.targets[h.Address] = t
 	}
 }
 
-func (r *Set) resolveInOtherHome(h state.Header) (t targeting.Target, isSelected bool) {
+func (r *Set) resolveInOtherNamespace(h state.Header) (t targeting.Target, isSelected bool) {
 	q := r.newRequest(h.Manifest)
-	q.Home = h.Home
+	q.RecordNamespace = h.RecordNamespace
 	q.HasAllRecords = true // a namespace has only one installation
 	targets, err := targeting.Resolve(q, []state.Header{h})
 	if err != nil { // the user has named another record
@@ -65,4 +65,4 @@ func (r *Set) resolveInOtherHome(h state.Header) (t targeting.Target, isSelected
 }
 
 // IsOfTeam reports whether a record is outside the namespace in which the command keeps its records.
-func (r *Set) IsOfTeam(at state.Address) bool { return at.Home != r.Store.Home }
+func (r *Set) IsOfTeam(at state.Address) bool { return at.RecordNamespace != r.Store.RecordNamespace }

@@ -14,8 +14,8 @@ import (
 // newInvocation returns the parts of the command line that printed commands repeat.
 func newInvocation(loader *input.Loader, l *input.Loaded) targeting.Invocation {
 	in := targeting.Invocation{
-		NamesHome:           loader.RecordNamespace != "",
-		ReplacesDefaultFile: !input.Source{}.IsEmpty(),
+		NamesRecordNamespace: loader.RecordNamespace != "",
+		ReplacesDefaultFile:  !input.Source{}.IsEmpty(),
 	}
 	if loader.Commands != nil {
 		in.Commands = loader.Commands(l.Defaults())
@@ -41,8 +41,8 @@ func (k *Lookup) Describe(ctx context.Context, at state.Address) targeting.Targe
 	q.Environment = ""
 	q.Qualifier = nil
 	q.Namespace = ""
-	q.Home = at.Home
-	q.HasAllRecords = k.canList(ctx, at.Home)
+	q.RecordNamespace = at.RecordNamespace
+	q.HasAllRecords = k.canList(ctx, at.RecordNamespace)
 	own, all := k.findHeader(ctx, at)
 	return q.Describe(own, all...)
 }
@@ -50,7 +50,7 @@ func (k *Lookup) Describe(ctx context.Context, at state.Address) targeting.Targe
 // findHeader returns the header of a record, and all headers of its manifest. It is for messages, so a record that
 // can't be read only has its address.
 func (k *Lookup) findHeader(ctx context.Context, at state.Address) (state.Header, []state.Header) {
-	reader := k.ReaderAt(at.Home)
+	reader := k.ReaderAt(at.RecordNamespace)
 	all, err := reader.FindHeaders(ctx, at.Manifest, at.Qualifier)
 	if err != nil {
 		first := reader.FindFirst(ctx, at.Manifest)

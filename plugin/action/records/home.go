@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// chooseHome returns the namespace of the records: that of the flag, of the environment or of the file.
-func chooseHome(loader *input.Loader, l *input.Loaded) (state.Home, error) {
+// chooseRecordNamespace returns the namespace of the records: that of the flag, of the environment or of the file.
+func chooseRecordNamespace(loader *input.Loader, l *input.Loaded) (state.RecordNamespace, error) {
 	name := loader.RecordNamespace
 	switch {
 	case l.File.IsBuiltIn: // the packages controller has cluster-scoped objects
@@ -25,29 +25,29 @@ func chooseHome(loader *input.Loader, l *input.Loaded) (state.Home, error) {
 	case name != "" && len(validation.IsDNS1123Label(name)) > 0:
 		return "", fmt.Errorf("--record-namespace: wanted the name of a namespace, found %q", name)
 	}
-	return state.NewHome(cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)), nil
+	return state.NewRecordNamespace(cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)), nil
 }
 
 // listElsewhere returns the records that an address may mean in the other place: the default namespace of records, or
 // else the namespace of its objects. If that is "", it uses the context's. It returns none if the user may not look.
 func (k *Lookup) listElsewhere(ctx context.Context, at state.Address, namespace string) ([]*state.Record, error) {
-	var home state.Home
+	var recordNamespace state.RecordNamespace
 	current, _ := k.Client.Namespace()
-	if k.Store.Home == "" {
-		home = state.NewHome(cmp.Or(namespace, current))
+	if k.Store.RecordNamespace == "" {
+		recordNamespace = state.NewRecordNamespace(cmp.Or(namespace, current))
 	}
-	if home == k.Store.Home {
+	if recordNamespace == k.Store.RecordNamespace {
 		return nil, nil
 	}
 	var found []*state.Record
-	headers, err := k.ReaderAt(home).List(ctx)
+	headers, err := k.ReaderAt(recordNamespace).List(ctx)
 	for _, h := range headers {
 		if h.Manifest != at.Manifest || (h.Qualifier != at.Qualifier && h.Qualifier != "" && at.Qualifier != "") {
 			continue
 		}
-		rec, readErr := k.ReaderAt(home).Read(ctx, h.Address)
+		rec, readErr := k.ReaderAt(recordNamespace).Read(ctx, h.Address)
 		// Another team may use the same name for objects in its own namespace.
-		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
+		if readErr == nil && rec.Exists && (recordNamespace != "" || slices.Contains(rec.Namespaces(), k.Store.RecordNamespace.String())) {
 			found = append(found, rec)
 		}
 		if err == nil {
@@ -77,7 +77,7 @@ func (k *Lookup) FindElsewhere(ctx context.Context, word string) (*state.Record,
 		headers = append(headers, rec.Header())
 		byQualifier[rec.Qualifier] = rec
 	}
-	q.Home = found[0].Home
+	q.RecordNamespace = found[0].RecordNamespace
 	targets, err := targeting.Resolve(q, headers)
 	if err != nil {
 		return nil, &host.Error{Ending: host.Refused, Err: err}
@@ -96,5 +96,5 @@ func (k *Lookup) RefuseIfElsewhere(ctx context.Context, rec *state.Record, names
 	}
 	other := found[0]
 	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s",
-		other.Address(), other.Home, k.Store.Home, k.Describe(ctx, other.Address()).MoveCommand(k.Store.Home))
+		other.Address(), other.RecordNamespace, k.Store.RecordNamespace, k.Describe(ctx, other.Address()).MoveCommand(k.Store.RecordNamespace))
 }

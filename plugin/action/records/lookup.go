@@ -33,18 +33,18 @@ type Lookup struct {
 	files  map[string]*input.Loaded
 	guards map[string]error
 	// rights has the answers of the server about the user's rights.
-	rights       *cluster.Cache[cluster.Right, bool]
+	rights       *cluster.Cache[cluster.Permission, bool]
 	histories    *cluster.Cache[state.Address, *history.History]
 	hasSuggested bool
 	// others reads the records in other namespaces.
-	others map[state.Home]*state.Reader
-	// elsewhere has the results of ListOtherHomes, by namespace.
+	others map[state.RecordNamespace]*state.Reader
+	// elsewhere has the results of ListOtherNamespaces, by namespace.
 	elsewhere map[string]listing
 }
 
 // NewLookup connects to the cluster of a source. requests is as for ConnectFor.
 func NewLookup(ctx context.Context, loader *input.Loader, l *input.Loaded, requests int) (*Lookup, error) {
-	home, err := chooseHome(loader, l)
+	recordNamespace, err := chooseRecordNamespace(loader, l)
 	if err != nil {
 		return nil, err
 	}
@@ -54,12 +54,12 @@ func NewLookup(ctx context.Context, loader *input.Loader, l *input.Loaded, reque
 	}
 	k := &Lookup{
 		Client: client,
-		Store:  newStore(loader, client, l, home),
+		Store:  newStore(loader, client, l, recordNamespace),
 		Loader: loader,
 		Loaded: l,
 		files:  map[string]*input.Loaded{},
 		guards: map[string]error{},
-		rights: &cluster.Cache[cluster.Right, bool]{},
+		rights: &cluster.Cache[cluster.Permission, bool]{},
 	}
 	k.request = k.newSharedRequest()
 	k.Store.DescribeLock = k.DescribeLock
@@ -77,7 +77,7 @@ func NewLookup(ctx context.Context, loader *input.Loader, l *input.Loaded, reque
 func (k *Lookup) Refresh() {
 	k.Reader = k.Store.NewReader()
 	k.histories = &cluster.Cache[state.Address, *history.History]{}
-	k.others = map[state.Home]*state.Reader{}
+	k.others = map[state.RecordNamespace]*state.Reader{}
 	k.elsewhere = map[string]listing{}
 }
 
@@ -149,16 +149,16 @@ func DescribeMissing(rec *state.Record) string {
 }
 
 // newStore returns the store for a client of ConnectFor.
-func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, home state.Home) *state.Store {
+func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, recordNamespace state.RecordNamespace) *state.Store {
 	store := &state.Store{
-		Client:      c,
-		Home:        home,
-		FindMapping: c.Mapping,
-		IsPreview:   l.File.IsPreview,
-		FileLabels:  state.NewLabels(l.File.Tazuna.Spec.Rules.AdditionalLabels),
-		Clock:       loader.Clock,
-		Identity:    loader.Identity,
-		LazyBodies:  true,
+		Client:          c,
+		RecordNamespace: recordNamespace,
+		FindMapping:     c.Mapping,
+		IsPreview:       l.File.IsPreview,
+		FileLabels:      state.NewLabels(l.File.Tazuna.Spec.Rules.AdditionalLabels),
+		Clock:           loader.Clock,
+		Identity:        loader.Identity,
+		LazyBodies:      true,
 	}
 	store.OnWait = func(l state.Lock) {
 		loader.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s` removes it",

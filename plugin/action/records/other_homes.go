@@ -36,13 +36,13 @@ func (k *Lookup) findEnvironmentsElsewhere(
 	ctx context.Context, q targeting.Request, local []state.Header,
 ) ([]state.Header, error) {
 	declared := q.File.Declared
-	hasOwnHome := func(e config.Environment) bool { return e.RecordNamespace != "" }
-	if len(declared) == 0 || (q.Use == targeting.Build && !slices.ContainsFunc(declared, hasOwnHome)) {
+	hasRecordNamespace := func(e config.Environment) bool { return e.RecordNamespace != "" }
+	if len(declared) == 0 || (q.Use == targeting.Build && !slices.ContainsFunc(declared, hasRecordNamespace)) {
 		return nil, nil
 	}
-	all, err := k.ListOtherHomes(ctx, "")
+	all, err := k.ListOtherNamespaces(ctx, "")
 	if apierrors.IsForbidden(err) {
-		all, err = k.listDeclaredHomes(ctx, q.Manifest)
+		all, err = k.listDeclaredNamespaces(ctx, q.Manifest)
 	}
 	return slice.Filter(all, func(h state.Header) bool {
 		_, isDeclared := config.FindEnvironment(declared, h.Qualifier)
@@ -51,37 +51,37 @@ func (k *Lookup) findEnvironmentsElsewhere(
 	}), err
 }
 
-// listDeclaredHomes looks in the namespaces that the file names. If the user may not read the recordNamespace
+// listDeclaredNamespaces looks in the namespaces that the file names. If the user may not read the recordNamespace
 // of an environment, that environment counts as recorded.
-func (k *Lookup) listDeclaredHomes(ctx context.Context, manifest string) ([]state.Header, error) {
+func (k *Lookup) listDeclaredNamespaces(ctx context.Context, manifest string) ([]state.Header, error) {
 	environments, err := k.listNonPreviews()
 	if err != nil {
 		return nil, err
 	}
 	var all []state.Header
 	for _, e := range environments {
-		home := state.NewHome(cmp.Or(e.RecordNamespace, e.Namespace))
-		if home == k.Store.Home {
+		recordNamespace := state.NewRecordNamespace(cmp.Or(e.RecordNamespace, e.Namespace))
+		if recordNamespace == k.Store.RecordNamespace {
 			continue
 		}
-		found, err := k.ListOtherHomes(ctx, home.String())
+		found, err := k.ListOtherNamespaces(ctx, recordNamespace.String())
 		switch {
 		case err == nil:
 			all = append(all, found...)
 		case !apierrors.IsForbidden(err):
 			return nil, err
 		case e.RecordNamespace != "":
-			all = append(all, state.Header{Address: state.Address{Manifest: manifest, Qualifier: e.Name, Home: home}})
+			all = append(all, state.Header{Address: state.Address{Manifest: manifest, Qualifier: e.Name, RecordNamespace: recordNamespace}})
 		}
 	}
 	return all, nil
 }
 
-// ListOtherHomes is Store.ListOtherHomes, with one request for each namespace.
-func (k *Lookup) ListOtherHomes(ctx context.Context, namespace string) ([]state.Header, error) {
+// ListOtherNamespaces is Store.ListOtherNamespaces, with one request for each namespace.
+func (k *Lookup) ListOtherNamespaces(ctx context.Context, namespace string) ([]state.Header, error) {
 	found, isListed := k.elsewhere[namespace]
 	if !isListed {
-		found.headers, found.err = k.Store.ListOtherHomes(ctx, namespace)
+		found.headers, found.err = k.Store.ListOtherNamespaces(ctx, namespace)
 		k.elsewhere[namespace] = found
 	}
 	return found.headers, found.err
@@ -93,12 +93,12 @@ func (k *Lookup) IsOfOtherProject(h state.Header) bool {
 }
 
 // ReaderAt returns the reader of the records in a namespace.
-func (k *Lookup) ReaderAt(home state.Home) *state.Reader {
-	if home == k.Store.Home {
+func (k *Lookup) ReaderAt(recordNamespace state.RecordNamespace) *state.Reader {
+	if recordNamespace == k.Store.RecordNamespace {
 		return k.Reader
 	}
-	if k.others[home] == nil {
-		k.others[home] = k.Store.At(home).NewReader()
+	if k.others[recordNamespace] == nil {
+		k.others[recordNamespace] = k.Store.At(recordNamespace).NewReader()
 	}
-	return k.others[home]
+	return k.others[recordNamespace]
 }

@@ -34,52 +34,52 @@ func (k *Lookup) CheckNames(ctx context.Context, at state.Address) error {
 	}
 	if len(missing) > 0 {
 		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s",
-			at, k.Store.Home, at.FormatRoleRules())
+			at, k.Store.RecordNamespace, at.FormatRoleRules())
 	}
 	return nil
 }
 
 // FindMissingRights returns the rights that the user lacks, one for each verb, resource and
 // namespace. It asks for wide rights first, so an administrator needs one request.
-func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) ([]cluster.Right, error) {
-	var groups []cluster.Right
-	byGroup := map[cluster.Right][]cluster.Right{}
+func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Permission) ([]cluster.Permission, error) {
+	var groups []cluster.Permission
+	byGroup := map[cluster.Permission][]cluster.Permission{}
 	for _, right := range needed {
-		group := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
+		group := cluster.Permission{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
 		if byGroup[group] == nil {
 			groups = append(groups, group)
 		}
 		byGroup[group] = append(byGroup[group], right)
 	}
-	missing := make([]cluster.Right, len(groups))
-	err := cluster.ForEach(groups, func(i int, group cluster.Right) (err error) {
+	missing := make([]cluster.Permission, len(groups))
+	err := cluster.ForEach(groups, func(i int, group cluster.Permission) (err error) {
 		missing[i], err = k.findMissingRight(ctx, group, byGroup[group])
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(missing, func(r cluster.Right) bool { return r == cluster.Right{} }), nil
+	return slices.DeleteFunc(missing, func(r cluster.Permission) bool { return r == cluster.Permission{} }), nil
 }
 
 // findMissingRight returns the first right that the user lacks, or a zero one. group includes all of them.
 func (k *Lookup) findMissingRight(
-	ctx context.Context, group cluster.Right, needed []cluster.Right,
-) (cluster.Right, error) {
-	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
+	ctx context.Context, group cluster.Permission, needed []cluster.Permission,
+) (cluster.Permission, error) {
+	everything := cluster.Permission{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
 	for _, right := range needed {
 		isAllowed, err := k.hasAnyRight(ctx, everything, group, right)
 		if err != nil {
-			return cluster.Right{}, err
+			return cluster.Permission{}, err
 		}
 		if !isAllowed {
 			return right, nil
 		}
 	}
-	return cluster.Right{}, nil
+	return cluster.Permission{}, nil
 }
 
-func (k *Lookup) hasAnyRight(ctx context.Context, rights ...cluster.Right) (bool, error) {
+func (k *Lookup) hasAnyRight(ctx context.Context, rights ...cluster.Permission) (bool, error) {
 	for _, right := range rights {
 		isAllowed, err := k.rights.Get(right, func() (bool, error) { return k.Client.IsAllowed(ctx, right) })
 		if err != nil {

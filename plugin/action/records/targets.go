@@ -32,7 +32,7 @@ func (k *Lookup) newSharedRequest() targeting.Request {
 		IsEnvironmentEmpty:  source.IsEnvironmentEmpty,
 		Qualifier:           source.Qualifier,
 		Context:             k.Client.Context().Context,
-		Home:                k.Store.Home,
+		RecordNamespace:     k.Store.RecordNamespace,
 		File:                k.Loaded.File,
 		HasContextNamespace: k.Client.HasNamespace(),
 		Invocation:          newInvocation(k.Loader, k.Loaded),
@@ -59,7 +59,7 @@ func (k *Lookup) Find(ctx context.Context, q targeting.Request) (targeting.Targe
 	if err != nil {
 		return targeting.Target{}, nil, err
 	}
-	q.HasAllRecords = rec == nil && k.canList(ctx, q.Home)
+	q.HasAllRecords = rec == nil && k.canList(ctx, q.RecordNamespace)
 	targets, err := targeting.Resolve(q, candidates)
 	if err != nil {
 		return targeting.Target{}, nil, &host.Error{Ending: host.Refused, Err: err}
@@ -112,7 +112,7 @@ func (k *Lookup) FindAll(ctx context.Context, q targeting.Request) ([]targeting.
 	if err != nil {
 		return nil, nil, err
 	}
-	q.HasAllRecords = k.canList(ctx, q.Home)
+	q.HasAllRecords = k.canList(ctx, q.RecordNamespace)
 	targets, err := targeting.Resolve(q, all)
 	return targets, all, err
 }
@@ -129,8 +129,8 @@ func (k *Lookup) FindRecorded(ctx context.Context, q targeting.Request) ([]state
 	return found, err
 }
 
-func (k *Lookup) canList(ctx context.Context, home state.Home) bool {
-	_, err := k.ReaderAt(home).List(ctx)
+func (k *Lookup) canList(ctx context.Context, recordNamespace state.RecordNamespace) bool {
+	_, err := k.ReaderAt(recordNamespace).List(ctx)
 	return err == nil
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Adopt is a Run that records the objects of another tool and takes over their fields. It changes no values.
 type Adopt struct {
-	proposal
+	pendingRun
 	loader  *input.Loader
 	options Options
 	from    Adoption
@@ -44,42 +44,42 @@ func (a *Adopt) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ws, err := openWorkspace(ctx, a.loader, loaded, a.options)
+	planIn, err := openPlanInput(ctx, a.loader, loaded, a.options)
 	if err != nil {
 		return err
 	}
-	ws.conn.loaded = loaded.Source.WithoutFiles() // the file only selects and guards the cluster
+	planIn.setup.loaded = loaded.Source.WithoutFiles() // the file only selects and guards the cluster
 	from := a.from
 	from.Manifest = loaded.Source.Manifests[0]
-	takeovers, err := addAdopted(ctx, ws, from)
+	takeovers, err := addAdopted(ctx, planIn, from)
 	if err != nil {
 		return err
 	}
 	policy := a.options.Plan
 	policy.Refresh = true
 	policy.OnlyAdopts = true
-	c, err := ws.compare(ctx, ws.preparePlanner(policy), ws.inputs)
+	base, err := planIn.compare(ctx, planIn.preparePlanner(policy), planIn.manifests)
 	if err != nil {
 		return err
 	}
-	if c.Plan.Partial(from.Manifest) {
+	if base.Plan.Partial(from.Manifest) {
 		takeovers = nil
 	}
-	releases.AnnounceTakeovers(c.Plan, takeovers, false)
-	ws.newReleases(nil).CheckFlux(ctx, c.Plan, takeovers, true)
-	c.completePlan()
+	releases.AnnounceTakeovers(base.Plan, takeovers, false)
+	planIn.newReleases(nil).CheckFlux(ctx, base.Plan, takeovers, true)
+	base.completePlan()
 	a.takeovers = takeovers
-	a.proposal = newProposal(c, a.options, "Apply these changes")
+	a.pendingRun = newPendingRun(base, a.options, "Apply these changes")
 	return nil
 }
 
 // planAgain implements replanner.
-func (a *Adopt) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
-	shown, err := replaceProposal(ctx, &a.proposal, a.plan, changed)
+func (a *Adopt) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*pendingRun, error) {
+	shown, err := replaceProposal(ctx, &a.pendingRun, a.plan, changed)
 	if err != nil {
 		return nil, err
 	}
-	return &a.proposal, w.acceptSecondPlan(ctx, &a.proposal, changed, hasShownChanges(shown, a.Plan(), changed))
+	return &a.pendingRun, w.acceptSecondPlan(ctx, &a.pendingRun, changed, hasShownChanges(shown, a.Plan(), changed))
 }
 
 // Execute implements Run.
@@ -90,36 +90,36 @@ func (a *Adopt) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if a.mayWrite() {
 		outcome, err = a.write(ctx, w)
 	}
-	if a.conn.needsAdvice(ctx, err) {
-		w.result.Next = a.planned.suggestNext(outcome)
+	if a.setup.needsAdvice(ctx, err) {
+		w.result.Next = a.base.suggestNext(outcome)
 	}
-	return w.completeResult(ctx, a.planned, err), err
+	return w.completeResult(ctx, a.base, err), err
 }
 
 // write has all steps of an adoption after its confirmation.
 func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 	defer w.unlock(ctx)
-	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
+	if err := w.lock(ctx, &a.pendingRun, a.planAgain); err != nil {
 		return apply.Result{}, err
 	}
-	c := a.planned
+	base := a.base
 	if !a.hasWork {
-		return apply.Result{}, w.judgeUnchanged(c.Plan)
+		return apply.Result{}, w.judgeUnchanged(base.Plan)
 	}
-	if err := c.ensureHashKey(ctx); err != nil {
+	if err := base.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	tx := w.begin(ctx, c, c.newIntent)
+	tx := w.begin(ctx, base, base.newIntent)
 	err := w.writeObjects(ctx, tx, schedule{})
 	if err == nil {
 		err = judgeOutcome(tx.outcome)
 	}
 	if err == nil {
-		w.result.TakenReleases, err = c.ws.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
+		w.result.TakenReleases, err = base.planIn.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
 	}
 	tx.journal.Finish(ctx)
 	if w.hasRunToEnd(ctx) {
-		w.warnAboutUnready(ctx, c, tx.outcome)
+		w.warnAboutUnready(ctx, base, tx.outcome)
 	}
 	return tx.outcome, err
 }

@@ -46,32 +46,33 @@ type Adoption struct {
 // source returns the tool and the name, for messages.
 func (a Adoption) source() string { return strings.TrimSpace(string(a.Tool) + " " + a.Name) }
 
-// addAdopted adds the live objects of the other tool to a workspace. For Helm, it returns the takeover of the release.
-func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Takeover, error) {
-	key, err := ws.conn.store.HashKey(ctx, false)
+// addAdopted adds the live objects of the other tool to the input of a plan. For Helm, it returns the takeover of the
+// release.
+func addAdopted(ctx context.Context, planIn *planInput, a Adoption) ([]releases.Takeover, error) {
+	key, err := planIn.setup.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
-	ws.hasher = state.NewHasher(key, err)
-	q := ws.conn.lookup.NewRequest(targeting.Build, a.Manifest)
+	planIn.hasher = state.NewHasher(key, err)
+	q := planIn.setup.lookup.NewRequest(targeting.Build, a.Manifest)
 	// A manifest may collect objects from several namespaces. But releases of its own name are installations.
 	q.Built = &targeting.Built{FollowsNamespace: a.Name == a.Manifest}
-	if err := ws.findTarget(ctx, q); err != nil {
+	if err := planIn.findTarget(ctx, q); err != nil {
 		return nil, err
 	}
-	rec, err := ws.conn.lookup.Place(ctx, ws.records[a.Manifest])
+	rec, err := planIn.setup.lookup.Place(ctx, planIn.records[a.Manifest])
 	if err != nil {
 		return nil, err
 	}
 	namespace := q.ContextNamespace // the other tool knows nothing about the record
-	if t := ws.conn.targets[a.Manifest]; t.IsInstallation && q.Qualifier != nil {
+	if t := planIn.setup.targets[a.Manifest]; t.IsInstallation && q.Qualifier != nil {
 		namespace = t.Namespace
 	}
-	objects, err := ws.objectsToAdopt(ctx, a, namespace)
+	objects, err := planIn.objectsToAdopt(ctx, a, namespace)
 	if err != nil {
 		return nil, err
 	}
-	ws.addInput(planner.Input{
+	planIn.addInput(planner.Input{
 		Manifest:         rec.Manifest,
 		Record:           rec.Without(otherEntries(rec, objects)),
 		Objects:          objects,
@@ -80,7 +81,7 @@ func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Take
 	if a.Tool != Helm {
 		return nil, nil
 	}
-	ws.remarks.Add(plan.Note(plan.TypeHelmRelease, "Helm will no longer list release %s in namespace %s", a.Name, namespace))
+	planIn.remarks.Add(plan.Note(plan.TypeHelmRelease, "Helm will no longer list release %s in namespace %s", a.Name, namespace))
 	return []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}, nil
 }
 
@@ -112,9 +113,9 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 }
 
 // objectsToAdopt reads the objects of the tool in the form in which they can be applied.
-func (ws *workspace) objectsToAdopt(ctx context.Context, a Adoption, namespace string) ([]object.Object, error) {
-	client := ws.conn.client
-	keys, err := findAdoptable(ctx, ws.conn.loader, client, a, namespace)
+func (planIn *planInput) objectsToAdopt(ctx context.Context, a Adoption, namespace string) ([]object.Object, error) {
+	client := planIn.setup.client
+	keys, err := findAdoptable(ctx, planIn.setup.loader, client, a, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +142,7 @@ func (ws *workspace) objectsToAdopt(ctx context.Context, a Adoption, namespace s
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			ws.remarks.Add(plan.Caution(plan.TypeOwnership, "%s is missing and won't be recorded", k.Ref()).About(k.Ref()))
+			planIn.remarks.Add(plan.Caution(plan.TypeOwnership, "%s is missing and won't be recorded", k.Ref()).About(k.Ref()))
 			continue
 		}
 		body, err := adoptables.AppliedFields(ctx, found.Mapping, found.Object)

@@ -25,14 +25,14 @@ type ApplyOptions struct {
 
 // Apply is a Run that writes the objects of files.
 type Apply struct {
-	proposal
+	pendingRun
 	loader  *input.Loader
 	options Options
 	own     ApplyOptions
 	// started is the time of the first plan, so that a second plan renews the same objects.
 	started time.Time
-	// current is the plan of the proposal, with its files.
-	current *Planned
+	// current is the plan of the pending run, with its files.
+	current *FullPlan
 }
 
 // PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
@@ -68,7 +68,7 @@ func (a Apply) start(ctx context.Context) (*Apply, error) {
 }
 
 // plan builds the files and plans them.
-func (a *Apply) plan(ctx context.Context) (*Planned, error) {
+func (a *Apply) plan(ctx context.Context) (*FullPlan, error) {
 	o := a.options
 	saved := a.own.Saved
 	o.Source.FindGenerated = saved != nil && saved.File.AllowsGenerated()
@@ -76,40 +76,40 @@ func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 		return nil, err
 	}
 	b := buildOptions{started: a.started, saved: saved, willPlan: true}
-	return buildAndPlan(ctx, a.loader, o, b, func(f *builtFiles) (*Planned, error) { return planWrites(ctx, f, o) })
+	return buildAndPlan(ctx, a.loader, o, b, func(f *filesInput) (*FullPlan, error) { return planWrites(ctx, f, o) })
 }
 
 // planWrites checks that the run may write the records of the files, and plans like diff.
-func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error) {
-	if err := f.conn.loaded.NeedRecord(); err != nil && !o.DryRun {
+func planWrites(ctx context.Context, f *filesInput, o Options) (*FullPlan, error) {
+	if err := f.setup.loaded.NeedRecord(); err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := f.conn.loaded.CheckMayPrune(f.ws.records); err != nil && o.Plan.Prune {
+	if err := f.setup.loaded.CheckMayPrune(f.planIn.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	if err := f.ws.checkFrozen(ctx); err != nil && !o.DryRun {
+	if err := f.planIn.checkFrozen(ctx); err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
+	if err := f.setup.targets.checkAssumed(f.setup.lookup, f.setup.loaded.Selected); err != nil {
 		return nil, err
 	}
-	if err := f.ws.placeRecords(ctx); err != nil {
+	if err := f.planIn.placeRecords(ctx); err != nil {
 		return nil, err
 	}
 	p, err := f.plan(ctx, o.Plan)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.conn.refuseFrozen(ctx, p.compared.formerOwners); err != nil && !o.DryRun {
+	if err := f.setup.refuseFrozen(ctx, p.base.formerOwners); err != nil && !o.DryRun {
 		return nil, fmt.Errorf("%s: %w", takesFrozenObject, err)
 	}
 	return p, nil
 }
 
 // propose makes a plan the current one.
-func (a *Apply) propose(p *Planned) {
+func (a *Apply) propose(p *FullPlan) {
 	a.current = p
-	a.proposal = a.findWork()
+	a.pendingRun = a.findWork()
 	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
 	if p.moveErr != nil {
 		a.refusalErr = host.Refuse("%w\nnothing was written", p.moveErr)
@@ -122,8 +122,8 @@ func (a *Apply) propose(p *Planned) {
 	}
 }
 
-func (a *Apply) findWork() proposal {
-	p := newProposal(a.current.compared, a.options, "Apply these changes")
+func (a *Apply) findWork() pendingRun {
+	p := newPendingRun(a.current.base, a.options, "Apply these changes")
 	for _, m := range a.current.Plan.Manifests {
 		if a.own.Atomic && followsInterruptedApply(m) { // the run may have to undo the writes of that apply
 			p.addWork(m.Name)
@@ -141,18 +141,18 @@ func (a *Apply) holdBack() {
 }
 
 // planAgain implements replanner.
-func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*pendingRun, error) {
 	next, err := a.plan(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &a.proposal, a.replacePlan(ctx, w, next, changed)
+	return &a.pendingRun, a.replacePlan(ctx, w, next, changed)
 }
 
 // replacePlan returns nil if the run may continue with a second plan.
-func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, changed *records.ChangedError) error {
-	first := a.planned
-	since := preflight.ListDeployedSince(first.ws.records, next.Plan)
+func (a *Apply) replacePlan(ctx context.Context, w *writer, next *FullPlan, changed *records.ChangedError) error {
+	first := a.base
+	since := preflight.ListDeployedSince(first.planIn.records, next.Plan)
 	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, chang
 	if !wasShown && a.own.Saved != nil && a.refusalErr == nil {
 		a.refusalErr = a.own.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
 	}
-	return w.acceptSecondPlan(ctx, &a.proposal, changed, wasShown)
+	return w.acceptSecondPlan(ctx, &a.pendingRun, changed, wasShown)
 }
 
 // Execute implements Run.
@@ -182,15 +182,15 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	}
 	_, isLockedOut := errors.AsType[*state.LockedError](err)
 	if a.mayWrite() && !isLockedOut {
-		w.storeJobEnds(ctx, a.planned, tx)
+		w.storeJobEnds(ctx, a.base, tx)
 	}
 	if err != nil && isConfirmed && !isLockedOut {
 		a.storeRejection(ctx, w, tx.held)
 	}
-	if a.conn.needsAdvice(ctx, err) {
+	if a.setup.needsAdvice(ctx, err) {
 		w.result.Next = a.advise(ctx, tx, err)
 	}
-	return w.completeResult(ctx, a.planned, err), err
+	return w.completeResult(ctx, a.base, err), err
 }
 
 // write has all steps of an apply after its confirmation. Another run may call stop.
@@ -198,7 +198,7 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	// Lock the records. If another run has changed one, lock plans again.
 	a.holdBack()
 	defer w.unlock(ctx)
-	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
+	if err := w.lock(ctx, &a.pendingRun, a.planAgain); err != nil {
 		return &transaction{}, err
 	}
 	p := a.current
@@ -209,10 +209,10 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	}
 
 	// Store the intent, and keep what a rollback needs.
-	if err := p.files.ensureHashKeyForFiles(ctx, p.compared, &w.result.Findings); err != nil {
+	if err := p.files.ensureHashKeyForFiles(ctx, p.base, &w.result.Findings); err != nil {
 		return &transaction{}, err
 	}
-	tx := w.begin(ctx, p.compared, describe)
+	tx := w.begin(ctx, p.base, describe)
 	var back *undo
 	if a.own.Atomic {
 		back = prepareUndo(ctx, w, tx, p, describe)
@@ -237,40 +237,40 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.compared, tx.journal.Histories())
-	w.warnAboutUnready(ctx, p.compared, tx.outcome)
+	w.dropUnchangedSecrets(ctx, p.base, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.base, tx.outcome)
 	if runErr == nil || !a.own.Atomic {
-		w.updateFormerOwners(ctx, p.compared, tx.outcome)
+		w.updateFormerOwners(ctx, p.base, tx.outcome)
 	}
 	if err == nil {
-		w.confirmUnchanged(ctx, p.compared, tx, describe)
+		w.confirmUnchanged(ctx, p.base, tx, describe)
 		w.storeDroppedOverrides(ctx, p, tx, describe)
-		err = p.compared.renameMovedInstallations(ctx)
+		err = p.base.renameMovedInstallations(ctx)
 	}
 	return tx, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
 }
 
 // finishApply ends the takeovers from Helm, and collects the texts of charts and manifests.
-func finishApply(ctx context.Context, w *writer, p *Planned) error {
+func finishApply(ctx context.Context, w *writer, p *FullPlan) error {
 	charts := p.files.releases()
 	taken, err := charts.FinishTakeovers(ctx, p.takeovers)
 	w.result.TakenReleases = taken
-	w.result.ChartNotes = charts.ListNotes(p.Plan, p.compared.ws.masker(w.options.ShowSecrets))
+	w.result.ChartNotes = charts.ListNotes(p.Plan, p.base.planIn.masker(w.options.ShowSecrets))
 	w.result.Texts = p.files.listTexts()
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 
 // finishUnchangedApply ends an apply that has no object to write. It still runs the tests of the tazuna.yaml.
-func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe describer) error {
-	w.dropUnchangedSecrets(ctx, p.compared, nil)
+func finishUnchangedApply(ctx context.Context, w *writer, p *FullPlan, describe describer) error {
+	w.dropUnchangedSecrets(ctx, p.base, nil)
 	if err := w.judgeUnchanged(p.Plan); err != nil {
 		return err
 	}
 	w.result.Texts = p.files.listTexts()
-	if err := newTester(w, p.compared).runAll(ctx); err != nil {
+	if err := newTester(w, p.base).runAll(ctx); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.compared, &transaction{}, describe)
+	w.confirmUnchanged(ctx, p.base, &transaction{}, describe)
 	w.storeDroppedOverrides(ctx, p, &transaction{}, describe)
 	return nil
 }

@@ -33,8 +33,8 @@ func checkAtomic(p *plan.Plan) error {
 type undo struct {
 	writer  *writer
 	tx      *transaction
-	conn    *connection
-	applied *comparison
+	setup   *runSetup
+	applied *basePlan
 	// before has the records from before the apply.
 	before    map[string]*state.Record
 	charts    releases.Set
@@ -45,12 +45,12 @@ type undo struct {
 }
 
 // prepareUndo must be called before the first write of the apply.
-func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *Planned, describe describer) *undo {
+func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *FullPlan, describe describer) *undo {
 	return &undo{
 		writer:      w,
 		tx:          tx,
-		conn:        p.files.conn,
-		applied:     p.compared,
+		setup:       p.files.setup,
+		applied:     p.base,
 		before:      tx.records,
 		charts:      p.files.releases(),
 		takeovers:   p.takeovers,
@@ -94,7 +94,7 @@ func (u *undo) noteUnfinishedTakeovers() {
 		if !t.ConflictsWithHelm(written) {
 			continue
 		}
-		command := u.conn.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
+		command := u.setup.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
 		u.tx.remarks.Add(plan.Note(plan.TypeHelmRelease,
 			"Helm still lists release %s, but helm upgrade now conflicts with the fields of manifest %s. "+
 				"Apply again to finish the takeover. To hand the manifest back to Helm, run: %s",
@@ -111,7 +111,7 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 		Interrupted: u.interrupted,
 		Before:      u.before,
 		FromHelm:    map[object.Ref]state.Entry{},
-		Hasher:      p.ws.newHasherForUndo(),
+		Hasher:      p.planIn.newHasherForUndo(),
 	}
 	for _, o := range u.tx.outcome.Objects {
 		failed.Undone[o.Ref] = o.IsUndone
@@ -142,13 +142,13 @@ func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	if err != nil {
 		return err
 	}
-	outcome, err := u.writeObjects(ctx, p.compared)
+	outcome, err := u.writeObjects(ctx, p.base)
 	if err != nil {
 		return err
 	}
 
 	// Compare them with the cluster again, and record the result.
-	remaining, err := p.compared.findRemaining(ctx, u.tx.held)
+	remaining, err := p.base.findRemaining(ctx, u.tx.held)
 	start.Lost = slices.Concat(start.Lost, listKept(outcome), remaining)
 	if ctx.Err() == nil {
 		isProven := err == nil && len(remaining) == 0
@@ -157,49 +157,49 @@ func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	if err != nil {
 		return err
 	}
-	if err := explainUndoFailure(p.compared.Plan, outcome); err != nil {
+	if err := explainUndoFailure(p.base.Plan, outcome); err != nil {
 		return err
 	}
 	return u.deleteNewRecords(ctx, start.Outliving)
 }
 
-// plan plans the way back to the start of the apply.
+// plan plans the rollback to the start of the apply.
 func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, error) {
 	applied := u.applied
-	way := applied.newWayBack()
+	restorer := applied.newRestorePlanner()
 	for _, m := range applied.Plan.Manifests {
 		if u.tx.held[m.Name] == nil {
 			continue // the apply didn't write it
 		}
-		rec, err := u.conn.store.Read(ctx, m.Record.Address())
+		rec, err := u.setup.store.Read(ctx, m.Record.Address())
 		if err != nil {
 			return nil, err
 		}
 		rec.Siblings = m.Record.Siblings
-		way.addManifest(m, rec)
+		restorer.addManifest(m, rec)
 		if u.interrupted[m.Name] != nil {
-			way.keepers = append(way.keepers, u.tx.keepers[m.Name])
+			restorer.keepers = append(restorer.keepers, u.tx.keepers[m.Name])
 		}
 	}
-	p, err := way.planToStart(ctx, u.conn, start)
+	p, err := restorer.planToStart(ctx, u.setup, start)
 	if err != nil {
 		return nil, err
 	}
-	u.tx.remarks.Add(p.compared.ws.remarks.Notes()...)
+	u.tx.remarks.Add(p.base.planIn.remarks.Notes()...)
 	return p, nil
 }
 
-func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, error) {
-	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
+func (u *undo) writeObjects(ctx context.Context, base *basePlan) (apply.Result, error) {
+	graph, err := order.ForPlan(base.Plan.Objects, base.planIn.rules)
 	if err != nil {
 		return apply.Result{}, err
 	}
-	executor := u.writer.newUndoExecutor(u.tx, c)
+	executor := u.writer.newUndoExecutor(u.tx, base)
 	executor.EarlierMetadata = map[string]state.Metadata{}
 	for name := range u.tx.held {
 		executor.EarlierMetadata[name] = u.before[name].Metadata
 	}
-	outcome, err := u.writer.runExecutor(ctx, executor, c, graph)
+	outcome, err := u.writer.runExecutor(ctx, executor, base, graph)
 	if err != nil {
 		return outcome, err
 	}
@@ -255,7 +255,7 @@ func (u *undo) deleteNewRecords(ctx context.Context, outliving []plan.Leftover) 
 		if u.before[name].Exists && !isFromInterrupted {
 			continue
 		}
-		u.conn.forgetOutliving(name, session, outliving)
+		u.setup.forgetOutliving(name, session, outliving)
 		created = append(created, name)
 	}
 	_, _, err := u.tx.journal.DeleteRecords(ctx, created)

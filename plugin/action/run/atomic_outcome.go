@@ -39,10 +39,10 @@ func failWith(format string, args ...any) error {
 }
 
 // listKept returns the objects that a guard has kept from deletion.
-func listKept(outcome apply.Result) (kept []rollback.Lost) {
+func listKept(outcome apply.Result) (kept []rollback.IrreversibleChange) {
 	for _, o := range outcome.Objects {
 		if o.Outcome == apply.OutcomeKept {
-			kept = append(kept, rollback.Lost{Ref: o.Ref, Reason: o.Reason})
+			kept = append(kept, rollback.IrreversibleChange{Ref: o.Ref, Reason: o.Reason})
 		}
 	}
 	return kept

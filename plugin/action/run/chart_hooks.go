@@ -37,15 +37,15 @@ func (h chartHooks) run(
 	if session == nil {
 		return nil
 	}
-	c := h.tx.planned
+	base := h.tx.base
 	options := h.writer.options
-	runner := c.ws.newHookRunner(manifest, options.Apply)
+	runner := base.planIn.newHookRunner(manifest, options.Apply)
 	runner.Cluster = h.tx.client
 	runner.Lock = session
 	runner.Report = report
 	runner.Done = h.writer.observer.HookDone
-	runner.Masker = new(c.ws.masker(options.ShowSecrets))
-	runner.Spared = c.Plan.SparedHooks
+	runner.Masker = new(base.planIn.masker(options.ShowSecrets))
+	runner.Spared = base.Plan.SparedHooks
 	if options.FollowsHookLogs {
 		runner.FollowLog = h.followHookLog
 		runner.Policy.CollectLogs = options.StreamsEvents
@@ -65,7 +65,7 @@ func (h chartHooks) restoreShared(
 	ctx context.Context, manifest string, event releases.EventHooks, report func(apply.Event),
 ) error {
 	again := &plan.Plan{}
-	for _, o := range event.FindSharedObjects(h.tx.planned.Plan, manifest) {
+	for _, o := range event.FindSharedObjects(h.tx.base.Plan, manifest) {
 		if event.Event == helm.PostInstall || event.Event == helm.PostUpgrade || order.PrecedesHooks(o.Ref) {
 			replaced := *o
 			replaced.FollowsHook = true
@@ -79,7 +79,7 @@ func (h chartHooks) restoreShared(
 	if err != nil {
 		return err
 	}
-	executor := h.writer.newExecutor(h.tx, h.tx.planned)
+	executor := h.writer.newExecutor(h.tx, h.tx.base)
 	executor.Events = report
 	result, err := executor.Run(ctx, again, graph)
 	if err != nil {
@@ -92,26 +92,26 @@ func (h chartHooks) restoreShared(
 	return nil
 }
 
-func (ws *workspace) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
-	namespace := cmp.Or(ws.findInput(manifest).DefaultNamespace, ws.conn.targets[manifest].Namespace)
-	policy.WaitRules = ws.rules.WaitRules
+func (planIn *planInput) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
+	namespace := cmp.Or(planIn.findInput(manifest).DefaultNamespace, planIn.setup.targets[manifest].Namespace)
+	policy.WaitRules = planIn.rules.WaitRules
 	return hooks.Runner{
-		Cluster:   ws.conn.client,
-		Clock:     ws.conn.loader.Clock,
+		Cluster:   planIn.setup.client,
+		Clock:     planIn.setup.loader.Clock,
 		Manifest:  manifest,
-		Record:    ws.records[manifest],
+		Record:    planIn.records[manifest],
 		Namespace: namespace,
 		Policy:    policy,
-		Logs:      ws.conn.client,
-		Hasher:    ws.hasher,
-		Labels:    ws.conn.findOwnLabels(ws.records[manifest]),
+		Logs:      planIn.setup.client,
+		Hasher:    planIn.hasher,
+		Labels:    planIn.setup.findOwnLabels(planIn.records[manifest]),
 	}
 }
 
 // planHookDeletions passes the objects that the policies of hooks would delete through the gate.
-func (c *comparison) planHookDeletions(ctx context.Context, hooked []releases.Hooked) error {
-	newGate := sync.OnceValue(func() deletion.Gate { return c.result.Planner.NewGate(c.result.Pods, c.ws.inputs) })
+func (base *basePlan) planHookDeletions(ctx context.Context, hooked []releases.Hooked) error {
+	newGate := sync.OnceValue(func() deletion.Gate { return base.result.Planner.NewGate(base.result.Pods, base.planIn.manifests) })
 	return releases.VisitHooks(hooked, func(manifest, release string, h helm.Hook) error {
-		return c.ws.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), c.Plan, release, h)
+		return base.planIn.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), base.Plan, release, h)
 	})
 }

@@ -19,11 +19,11 @@ import (
 // This file collects the values that the checks of package preflight take.
 
 // warnAboutMistakes warns about files and flags that the user probably doesn't mean.
-func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) {
+func (f *filesInput) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) {
 	f.releases().WarnAboutOthers(p)
 	p.Findings.Add(input.ListUnusedValues(f.results)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
-	p.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p)...)
+	p.Findings.Add(findUndoneRollbacks(ctx, f.setup.lookup, p)...)
 	replaced := preflight.ListReplaced(p)
 	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {
@@ -34,14 +34,14 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	p.Findings.Add(namespaces.Warn()...)
 
 	hasConflict := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
-	if hasConflict && len(f.ws.records) == 0 {
-		f.ws.remarks.Add(plan.Note(plan.TypeComparison,
+	if hasConflict && len(f.planIn.records) == 0 {
+		f.planIn.remarks.Add(plan.Note(plan.TypeComparison,
 			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
 	}
 }
 
 // findOlderHeads asks git once about each deployed commit.
-func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.Deployed) preflight.OlderHeads {
+func (f *filesInput) findOlderHeads(ctx context.Context, deployed []preflight.Deployed) preflight.OlderHeads {
 	commits := sets.New[git.Commit]()
 	for _, d := range deployed {
 		if d.Commit.Hash != "" {
@@ -50,7 +50,7 @@ func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.De
 	}
 	heads := preflight.OlderHeads{}
 	for commit := range commits {
-		head, isOlder, err := git.FindOlderHead(ctx, listInputs(f.conn.loaded.File, f.results), commit)
+		head, isOlder, err := git.FindOlderHead(ctx, listInputs(f.setup.loaded.File, f.results), commit)
 		if err != nil {
 			klog.V(2).InfoS("the order of the commits is unknown", "error", err)
 		}
@@ -61,7 +61,7 @@ func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.De
 	return heads
 }
 
-func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
+func (f *filesInput) compareOverrides(m plan.Manifest) preflight.Overrides {
 	o := preflight.Overrides{Manifest: m.Name, LastRun: m.Record.LastRun, KnownImages: sets.New[string]()}
 	for _, item := range f.listOverrides(m.Name) {
 		o.Given = append(o.Given, item.String())
@@ -78,29 +78,29 @@ func (f *builtFiles) compareOverrides(m plan.Manifest) preflight.Overrides {
 
 // explainsImage reports whether a run needs no --image for a name. Either it has looked up the deployed image, or the
 // files now have that image.
-func (f *builtFiles) explainsImage(manifest, name string) bool {
-	if f.conn.loaded.UsesDeployedImages() {
+func (f *filesInput) explainsImage(manifest, name string) bool {
+	if f.setup.loaded.UsesDeployedImages() {
 		return true
 	}
-	project := images.NewProject(f.ws.records, nil)
+	project := images.NewProject(f.planIn.records, nil)
 	return slices.ContainsFunc(f.results, func(r builder.Result) bool {
 		return r.Manifest == manifest && project.HasRecordedVersions(r, name)
 	})
 }
 
-func (f *builtFiles) describeNamespaces(p *plan.Plan, allowsMove bool) preflight.Namespaces {
+func (f *filesInput) describeNamespaces(p *plan.Plan, allowsMove bool) preflight.Namespaces {
 	n := preflight.Namespaces{
 		Plan:          p,
-		Inputs:        f.ws.inputs,
-		Targets:       f.conn.targets,
+		Inputs:        f.planIn.manifests,
+		Targets:       f.setup.targets,
 		Sources:       map[string]string{},
 		HasPlainFiles: map[string]bool{},
 		AllowsMove:    allowsMove,
 	}
 	for _, in := range n.Inputs {
-		declared, _ := f.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type
+		declared, _ := f.setup.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type
 		n.HasPlainFiles[in.Manifest] = declared.Type == "yaml" || declared.Type == "kustomize"
-		n.Sources[in.Manifest] = f.conn.loaded.IdentifySource(in.Manifest)
+		n.Sources[in.Manifest] = f.setup.loaded.IdentifySource(in.Manifest)
 	}
 	return n
 }

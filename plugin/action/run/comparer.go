@@ -3,18 +3,18 @@ package run
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 
 // newRestoringPolicy returns the policy for comparing earlier objects with the cluster.
-func (c *comparison) newRestoringPolicy() planner.Policy {
-	policy := c.conn.undo.Plan
+func (base *basePlan) newRestoringPolicy() planner.Policy {
+	policy := base.setup.undo.Plan
 	policy.Refresh = true
 	policy.Restores = true
-	policy.RecreateRuns = c.result.Planner.RecreateRuns
+	policy.RecreateRuns = base.result.Planner.RecreateRuns
 	return policy
 }
 
 // newComparer returns a planner that only tells which objects differ from the cluster.
-func (c *comparison) newComparer() planner.Planner {
-	used := c.result.Planner
-	policy := c.newRestoringPolicy()
+func (base *basePlan) newComparer() planner.Planner {
+	used := base.result.Planner
+	policy := base.newRestoringPolicy()
 	policy.Rules = used.Rules
 	policy.RemoveAdded = used.RemoveAdded
 	policy.IsPreview = used.IsPreview

@@ -13,21 +13,21 @@ import (
 // confirmUnchanged stores a good revision for the manifests whose last run has failed, or ended while it waited. This
 // run has succeeded without a write to their records. written is the transaction of the other records. The writer must
 // hold no lock.
-func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *transaction, describe describer) {
-	hasSeenReady := !w.options.Apply.NoWait && (written.outcome.HasStarted || !c.Plan.HasUnready())
-	for _, m := range c.Plan.Manifests {
-		if written.held[m.Name] != nil || m.Record == nil || omitsOpenWork(c.Plan, m.Name) {
+func (w *writer) confirmUnchanged(ctx context.Context, base *basePlan, written *transaction, describe describer) {
+	hasSeenReady := !w.options.Apply.NoWait && (written.outcome.HasStarted || !base.Plan.HasUnready())
+	for _, m := range base.Plan.Manifests {
+		if written.held[m.Name] != nil || m.Record == nil || omitsOpenWork(base.Plan, m.Name) {
 			continue
 		}
 		last := m.Record.LastRun
 		isOfManifest := func(o *plan.Object) bool { return o.Manifest == m.Name }
-		isSelected := len(c.Plan.Omitted) == 0 || slices.ContainsFunc(c.Plan.Objects, isOfManifest)
+		isSelected := len(base.Plan.Omitted) == 0 || slices.ContainsFunc(base.Plan.Objects, isOfManifest)
 		hasFailedChanges := last.HasFailedChanges && isSelected && last.Result != state.ResultRunning
 		isReady := hasSeenReady || last.Result == state.ResultDone
-		if !isReady || (!hasFailedChanges && !c.hasEndedInWait(ctx, m)) {
+		if !isReady || (!hasFailedChanges && !base.hasEndedInWait(ctx, m)) {
 			continue
 		}
-		if err := w.confirm(ctx, c, m, written.outcome.Objects, describe); err != nil {
+		if err := w.confirm(ctx, base, m, written.outcome.Objects, describe); err != nil {
 			w.result.Findings.Add(plan.Warning(plan.TypeHistory,
 				"manifest %s: the history doesn't know that its objects are ready now: %v", m.Name, err).In(m.Name))
 		}
@@ -40,22 +40,22 @@ func omitsOpenWork(p *plan.Plan, manifest string) bool {
 	return p.Partial(manifest) || slices.ContainsFunc(p.Omitted, isAwaited)
 }
 
-func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
+func (base *basePlan) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
 	switch m.Record.LastRun.Result {
 	case state.ResultRunning:
-		return !c.conn.store.IsRunning(ctx, m.Record.Address())
+		return !base.setup.store.IsRunning(ctx, m.Record.Address())
 	case state.ResultFailed, state.ResultPartial:
-		return slices.ContainsFunc(c.Plan.Objects, isAwaited)
+		return slices.ContainsFunc(base.Plan.Objects, isAwaited)
 	}
 	return false
 }
 
 // confirm stores the good revision of one manifest. seen are the objects that the run has waited for.
 func (w *writer) confirm(
-	ctx context.Context, c *comparison, m plan.Manifest, seen []apply.ObjectResult, describe describer,
+	ctx context.Context, base *basePlan, m plan.Manifest, seen []apply.ObjectResult, describe describer,
 ) error {
-	if err := w.lockRecords(ctx, c.conn, m); err != nil {
+	if err := w.lockRecords(ctx, base.setup, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)
@@ -64,11 +64,11 @@ func (w *writer) confirm(
 	if now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
 		return nil // a later run has its own result
 	}
-	tx := w.begin(ctx, c, describe)
+	tx := w.begin(ctx, base, describe)
 	defer tx.journal.FinishRevisions(ctx)
 	tx.journal.StoreIntents()
 	session.Announce(nil)
-	for _, o := range c.Plan.Objects {
+	for _, o := range base.Plan.Objects {
 		e, _ := now.Find(o.Ref)
 		if e.Awaited {
 			e.Awaited = false
@@ -82,7 +82,7 @@ func (w *writer) confirm(
 	isUnseen := func(o *plan.Object) bool {
 		return o.Manifest == m.Name && o.Finished && o.JobEnd == readiness.JobUnseen
 	}
-	if m.Record.LastRun.Result != state.ResultDone && !slices.ContainsFunc(c.Plan.Objects, isUnseen) {
+	if m.Record.LastRun.Result != state.ResultDone && !slices.ContainsFunc(base.Plan.Objects, isUnseen) {
 		w.result.Confirmed = append(w.result.Confirmed, m.Name)
 	}
 	return nil

@@ -24,7 +24,7 @@ const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 
 // Destroy is a Run that deletes the objects in the records of a source, and then the records.
 type Destroy struct {
-	proposal
+	pendingRun
 	loader  *input.Loader
 	options Options
 	noHooks bool
@@ -59,15 +59,15 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ws, err := openWorkspace(ctx, d.loader, loaded, d.options)
+	planIn, err := openPlanInput(ctx, d.loader, loaded, d.options)
 	if err != nil {
 		return err
 	}
-	unrecorded, err := addRecordsToDestroy(ctx, ws, names, d.options.Plan.ChangeNamespace)
+	unrecorded, err := addRecordsToDestroy(ctx, planIn, names, d.options.Plan.ChangeNamespace)
 	if err != nil {
 		return err
 	}
-	if err := ws.checkFrozen(ctx); err != nil && !d.options.DryRun {
+	if err := planIn.checkFrozen(ctx); err != nil && !d.options.DryRun {
 		return err
 	}
 	if err := checkMayDestroy(d.loader, loaded); err != nil && !d.options.DryRun {
@@ -75,53 +75,53 @@ func (d *Destroy) plan(ctx context.Context) error {
 	}
 
 	// Render the hooks, and plan the deletions.
-	hooks, err := findDeletionHooks(ctx, ws, d.noHooks)
+	hooks, err := findDeletionHooks(ctx, planIn, d.noHooks)
 	if err != nil {
 		return err
 	}
-	c, err := planDeletions(ctx, ws, d.options.Plan)
+	base, err := planDeletions(ctx, planIn, d.options.Plan)
 	if err != nil {
 		return err
 	}
-	if err := hooks.addToPlan(ctx, c); err != nil {
+	if err := hooks.addToPlan(ctx, base); err != nil {
 		return err
 	}
-	order.CheckStages(c.Plan, orderStages(loaded, nil))
-	c.completePlan()
+	order.CheckStages(base.Plan, orderStages(loaded, nil))
+	base.completePlan()
 	d.charts = hooks.charts
 	d.unrecorded = unrecorded
-	d.propose(c)
+	d.propose(base)
 	return nil
 }
 
 // planDeletions plans to delete the recorded objects, and the claims that belong to deleted StatefulSets.
-func planDeletions(ctx context.Context, ws *workspace, policy planner.Policy) (*comparison, error) {
+func planDeletions(ctx context.Context, planIn *planInput, policy planner.Policy) (*basePlan, error) {
 	policy.Prune = true
 	policy.Destroys = true
 	policy.Refresh = true
-	owners, err := addOwnedClaims(ctx, ws)
+	owners, err := addOwnedClaims(ctx, planIn)
 	if err != nil {
 		return nil, err
 	}
-	settings := ws.preparePlanner(policy)
-	c, err := ws.compare(ctx, settings, ws.inputs)
+	settings := planIn.preparePlanner(policy)
+	base, err := planIn.compare(ctx, settings, planIn.manifests)
 	if err != nil {
 		return nil, err
 	}
-	hasDropped := owners.dropKeptClaims(ws.inputs, c.Plan)
+	hasDropped := owners.dropKeptClaims(planIn.manifests, base.Plan)
 	if !hasDropped {
-		return c, nil
+		return base, nil
 	}
-	return ws.compare(ctx, settings, ws.inputs)
+	return planIn.compare(ctx, settings, planIn.manifests)
 }
 
 // propose makes a plan the current one. The run also deletes a record whose objects are all missing.
-func (d *Destroy) propose(c *comparison) {
+func (d *Destroy) propose(base *basePlan) {
 	const question = "Destroy these objects"
-	d.proposal = newProposal(c, d.options, question)
-	d.endErr = checkRemaining(c.Plan)
-	for _, m := range c.Plan.Manifests {
-		if removesRecord(c, m) {
+	d.pendingRun = newPendingRun(base, d.options, question)
+	d.endErr = checkRemaining(base.Plan)
+	for _, m := range base.Plan.Manifests {
+		if removesRecord(base, m) {
 			d.addWork(m.Name)
 			d.question = question
 		}
@@ -129,12 +129,12 @@ func (d *Destroy) propose(c *comparison) {
 }
 
 // planAgain implements replanner.
-func (d *Destroy) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
-	shown, err := replaceProposal(ctx, &d.proposal, d.plan, changed)
+func (d *Destroy) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*pendingRun, error) {
+	shown, err := replaceProposal(ctx, &d.pendingRun, d.plan, changed)
 	if err != nil {
 		return nil, err
 	}
-	return &d.proposal, w.acceptSecondPlan(ctx, &d.proposal, changed, hasShownChanges(shown, d.Plan(), changed))
+	return &d.pendingRun, w.acceptSecondPlan(ctx, &d.pendingRun, changed, hasShownChanges(shown, d.Plan(), changed))
 }
 
 // Execute implements Run.
@@ -145,34 +145,34 @@ func (d *Destroy) Execute(ctx context.Context, observer Observer) (*Result, erro
 	if d.mayWrite() {
 		outcome, err = d.write(ctx, w)
 	}
-	if d.conn.needsAdvice(ctx, err) {
-		w.result.Next = d.planned.suggestNext(outcome)
+	if d.setup.needsAdvice(ctx, err) {
+		w.result.Next = d.base.suggestNext(outcome)
 	}
-	return w.completeResult(ctx, d.planned, err), err
+	return w.completeResult(ctx, d.base, err), err
 }
 
 // write has all steps of a destroy after its confirmation.
 func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 	// Lock the records. If another run has changed one, lock plans again.
 	defer w.unlock(ctx)
-	if err := w.lock(ctx, &d.proposal, d.planAgain); err != nil {
+	if err := w.lock(ctx, &d.pendingRun, d.planAgain); err != nil {
 		return apply.Result{}, err
 	}
-	c := d.planned
+	base := d.base
 	if !d.hasWork {
-		return apply.Result{}, w.judgeUnchanged(c.Plan)
+		return apply.Result{}, w.judgeUnchanged(base.Plan)
 	}
 
 	// Store the intent, and delete the objects between their hooks.
-	tx := w.begin(ctx, c, describeDestroy(c, d.charts, c.conn.findCommit(ctx, d.charts, &w.result.Findings)))
+	tx := w.begin(ctx, base, describeDestroy(base, d.charts, base.setup.findCommit(ctx, d.charts, &w.result.Findings)))
 	defer tx.journal.Finish(ctx)
 	hooks := chartHooks{writer: w, tx: tx, results: d.charts}
-	if err := w.writeObjects(ctx, tx, scheduleDeletions(c, hooks)); err != nil {
+	if err := w.writeObjects(ctx, tx, scheduleDeletions(base, hooks)); err != nil {
 		return tx.outcome, err
 	}
 
 	// Delete the records, and end the releases of those that stay.
-	whole := slice.Filter(d.listToLock(), func(m plan.Manifest) bool { return isWhole(c.Plan, m) })
+	whole := slice.Filter(d.listToLock(), func(m plan.Manifest) bool { return isWhole(base.Plan, m) })
 	err := judgeOutcome(tx.outcome)
 	if err == nil {
 		w.result.RemovedRecords, err = deleteRecords(ctx, tx, whole)
@@ -181,10 +181,10 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 }
 
 // describeDestroy describes a destroy for the records that outlast it.
-func describeDestroy(c *comparison, results []builder.Result, head journal.Commit) describer {
-	charts := c.ws.newReleases(results)
+func describeDestroy(base *basePlan, results []builder.Result, head journal.Commit) describer {
+	charts := base.planIn.newReleases(results)
 	return func(m plan.Manifest) journal.Intent {
-		it := c.newIntent(m)
+		it := base.newIntent(m)
 		it.SetCommit(head)
 		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
 		it.EarlierOverrides = m.Record.LastRun.Overrides
@@ -208,5 +208,5 @@ func chooseRemainingNamespace(m plan.Manifest) string {
 
 // SuggestHelm is records.Lookup.SuggestHelm for a result of Unrecorded.
 func (d *Destroy) SuggestHelm(ctx context.Context, rec *state.Record) string {
-	return d.conn.lookup.SuggestHelm(ctx, rec.Manifest)
+	return d.setup.lookup.SuggestHelm(ctx, rec.Manifest)
 }

@@ -25,14 +25,14 @@ type claimOwners map[object.Ref]object.Ref
 
 // addOwnedClaims adds the claims of recorded StatefulSets that have kapp's annotation owned-for-deletion to the inputs.
 // Destroy plans them like recorded objects, so all guards apply.
-func addOwnedClaims(ctx context.Context, ws *workspace) (claimOwners, error) {
+func addOwnedClaims(ctx context.Context, planIn *planInput) (claimOwners, error) {
 	owners := claimOwners{}
-	for i, in := range ws.inputs {
-		claims, err := owners.findOwnedClaims(ctx, ws.conn.client, in.Record)
+	for i, in := range planIn.manifests {
+		claims, err := owners.findOwnedClaims(ctx, planIn.setup.client, in.Record)
 		if err != nil {
 			return nil, err
 		}
-		ws.inputs[i].Former = claims
+		planIn.manifests[i].Former = claims
 	}
 	return owners, nil
 }

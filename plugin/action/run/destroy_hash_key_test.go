@@ -28,9 +28,9 @@ func TestChangedDeletionHooksStopADestroyThatFailedToReadTheHashKey(t *testing.T
 		"a missing right":  {err: &cluster.Error{Err: apierrors.NewForbidden(schema.GroupResource{}, "key", nil)}},
 		"a missing key":    {err: state.ErrNoHashKey},
 	} {
-		p := newComparison(&plan.Plan{})
-		p.ws.records["m"] = rec
-		p.conn.hashKey = func() ([]byte, error) { return nil, c.err }
+		p := newBasePlan(&plan.Plan{})
+		p.planIn.records["m"] = rec
+		p.setup.hashKey = func() ([]byte, error) { return nil, c.err }
 		hooks := deletionHooks{
 			charts:    []builder.Result{{Manifest: "m", Releases: []builder.Release{{Name: "db"}}}},
 			installed: map[string][]history.Revision{"m": {{}}},

@@ -40,72 +40,72 @@ func checkMayDestroy(loader *input.Loader, l *input.Loaded) error {
 	return nil
 }
 
-// addRecordsToDestroy adds each record to a workspace without desired objects, in reverse order. It returns the
+// addRecordsToDestroy adds each record to the input of a plan without desired objects, in reverse order. It returns the
 // records that are missing. coversMixed destroys both installations of a record that has two.
 func addRecordsToDestroy(
-	ctx context.Context, ws *workspace, names []string, coversMixed bool,
+	ctx context.Context, planIn *planInput, names []string, coversMixed bool,
 ) (missing []*state.Record, err error) {
-	ws.conn.readHashKeyAhead(ctx)
-	key, err := ws.conn.hashKey()
+	planIn.setup.readHashKeyAhead(ctx)
+	key, err := planIn.setup.hashKey()
 	if err != nil { // only the check of deletion hooks compares values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	ws.hasher = state.NewHasher(key, err)
-	if err := findTargetsToDestroy(ctx, ws, names); err != nil {
+	planIn.hasher = state.NewHasher(key, err)
+	if err := findTargetsToDestroy(ctx, planIn, names); err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Backward(names) {
-		rec := ws.records[name]
-		if err := checkRecordToDestroy(ctx, ws, rec); err != nil {
+		rec := planIn.records[name]
+		if err := checkRecordToDestroy(ctx, planIn, rec); err != nil {
 			return nil, err
 		}
 		if !rec.Exists {
 			missing = append(missing, rec)
 			continue
 		}
-		if isSharedByInstallations(ws, name) {
-			ws.remarks.Add(plan.Note(plan.TypeDeletion,
+		if isSharedByInstallations(planIn, name) {
+			planIn.remarks.Add(plan.Note(plan.TypeDeletion,
 				"manifest %s stays, because the other installations may need its cluster-scoped objects. To delete them, name it", name).In(name))
 			continue
 		}
 		in := planner.Input{Manifest: rec.Manifest, Record: rec}
 		if !coversMixed {
-			in.OnlyNamespace, err = ws.conn.lookup.FindOnlyNamespace(ctx, ws.conn.targets[name], rec)
+			in.OnlyNamespace, err = planIn.setup.lookup.FindOnlyNamespace(ctx, planIn.setup.targets[name], rec)
 			if err != nil {
 				return nil, err
 			}
 		}
 		in.DefaultNamespace = cmp.Or(in.OnlyNamespace, rec.DefaultNamespace)
-		ws.addInput(in, nil)
+		planIn.addInput(in, nil)
 	}
 	return missing, nil
 }
 
 // checkRecordToDestroy refuses a record that doesn't belong to the files. It warns about a damaged or a stray one.
-func checkRecordToDestroy(ctx context.Context, ws *workspace, rec *state.Record) error {
-	if err := ws.conn.lookup.CheckProject(ctx, rec); err != nil {
+func checkRecordToDestroy(ctx context.Context, planIn *planInput, rec *state.Record) error {
+	if err := planIn.setup.lookup.CheckProject(ctx, rec); err != nil {
 		return err
 	}
-	if err := ws.conn.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+	if err := planIn.setup.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return err
 	}
-	ws.warnAboutDamage(rec)
+	planIn.warnAboutDamage(rec)
 	if rec.Exists {
-		return ws.conn.loaded.CheckOwnsRecord(rec)
+		return planIn.setup.loaded.CheckOwnsRecord(rec)
 	}
-	for _, text := range ws.conn.lookup.DescribeStrays(rec) {
-		ws.remarks.Add(plan.Caution(plan.TypeDeletion, "%s", text))
+	for _, text := range planIn.setup.lookup.DescribeStrays(rec) {
+		planIn.remarks.Add(plan.Caution(plan.TypeDeletion, "%s", text))
 	}
 	return nil
 }
 
 // isSharedByInstallations reports whether a manifest that the user hasn't named has only cluster-scoped objects,
 // while another manifest of the run keeps further installations.
-func isSharedByInstallations(ws *workspace, name string) bool {
-	if ws.conn.targets[name].HasOthers || len(ws.records[name].Namespaces()) > 0 || ws.conn.loaded.Source.Names(name) {
+func isSharedByInstallations(planIn *planInput, name string) bool {
+	if planIn.setup.targets[name].HasOthers || len(planIn.records[name].Namespaces()) > 0 || planIn.setup.loaded.Source.Names(name) {
 		return false
 	}
-	for _, t := range ws.conn.targets {
+	for _, t := range planIn.setup.targets {
 		if t.IsInstallation && t.HasOthers {
 			return true
 		}

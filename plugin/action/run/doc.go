@@ -6,8 +6,8 @@
 // Each type holds its own facts. Its methods plan and write list its steps.
 //
 //	Apply      files ─► buildAndPlan, as for diff                    apply.go, rebuilds.go, plan.go
-//	Rollback   history ─► a revision ─► wayBack.plan                 rollback.go, rollback_choice.go, restore.go
-//	undo       a failed Apply ─► its start ─► wayBack.plan           atomic.go, restore.go
+//	Rollback   history ─► a revision ─► restorePlanner.plan          rollback.go, rollback_choice.go, restore.go
+//	undo       a failed Apply ─► its start ─► restorePlanner.plan    atomic.go, restore.go
 //	Destroy    records ─► deletions and their hooks                  destroy.go
 //	Adopt      the live objects of another tool                      adopt.go
 //
@@ -15,12 +15,14 @@
 //
 // # Shared steps
 //
-// They get values, and don't ask which type of run has called them.
+// Each step adds to the one before it. None asks which type of run has called it.
 //
-//	connection   the loaded file, its targets and the client         workspace.go
-//	workspace    the records and the desired objects                 workspace.go
-//	comparison   their plan                                          compare.go
-//	proposal     its effects, and the reasons not to write           proposal.go, obstacles.go
+//	runSetup     the loaded file, its targets and the client         plan_input.go
+//	planInput    the records and the desired objects                 plan_input.go
+//	  filesInput   for diff and apply: the facts of the build        prepare.go
+//	basePlan     the planner's result                                compare.go
+//	  FullPlan     for diff and apply: hooks, takeovers, warnings    plan.go
+//	pendingRun   the effects, and the reasons not to write           pending_run.go, obstacles.go
 //	             the caller shows Run.Plan, and asks Run.Question
 //	writer       locks the records, and writes the objects           writer.go, locks.go
 //	transaction  gives the facts of the run to the journal           transaction.go, intent.go

@@ -17,10 +17,10 @@ import (
 
 // announceStrays adds the records that an environment continues to a plan. It warns about the others at
 // the first run of an environment, and if the run prunes.
-func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
+func (setup *runSetup) announceStrays(current *plan.Plan, prunes bool) {
 	for i, m := range current.Manifests {
 		rec := m.Record
-		if rec == nil || rec.Qualifier == "" || conn.targets[m.Name].IsInstallation {
+		if rec == nil || rec.Qualifier == "" || setup.targets[m.Name].IsInstallation {
 			continue
 		}
 		former, _, continues := rec.FormerEnvironment()
@@ -31,43 +31,43 @@ func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
 			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, reason).In(m.Name))
 		}
 		if continues || prunes || !rec.Exists {
-			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
+			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, setup.lookup.DescribeStrays(rec))
 		}
 	}
 }
 
 // includeUnclearEntries implements --change-namespace for entries that may belong to another environment.
-func (ws *workspace) includeUnclearEntries() {
-	for i, in := range ws.inputs {
+func (planIn *planInput) includeUnclearEntries() {
+	for i, in := range planIn.manifests {
 		if in.Record != nil {
-			ws.inputs[i].Record = in.Record.WithUnclear()
-			ws.records[in.Manifest] = ws.inputs[i].Record
+			planIn.manifests[i].Record = in.Record.WithUnclear()
+			planIn.records[in.Manifest] = planIn.manifests[i].Record
 		}
 	}
 }
 
 // confinePreviewHooks refuses a hook of a preview that would replace the hook of another environment. No record
 // lists hooks, so only a name that contains the preview's name shows that a live hook is its own.
-func confinePreviewHooks(ctx context.Context, c *comparison, charts releases.Set) error {
-	bounds := c.result.Planner.Preview
+func confinePreviewHooks(ctx context.Context, base *basePlan, charts releases.Set) error {
+	bounds := base.result.Planner.Preview
 	if len(bounds.Hosts) == 0 {
 		return nil
 	}
-	hooks := plan.IndexHooks(charts.ListHookRuns(c.Plan))
+	hooks := plan.IndexHooks(charts.ListHookRuns(base.Plan))
 	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
 		environment := bounds.Hosts[ref.Namespace]
 		if environment == "" || ref.Namespace == bounds.Own {
 			continue
 		}
-		live, err := c.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
+		live, err := base.setup.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
 		if err != nil {
 			return err
 		}
-		if len(live) > 0 && !strings.Contains(ref.Name, c.conn.loaded.File.Environment.Name) {
+		if len(live) > 0 && !strings.Contains(ref.Name, base.setup.loaded.File.Environment.Name) {
 			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
 				ref, environment, planner.PreviewAdvice)
 		}
-		c.Plan.Findings.Add(plan.Caution(plan.TypeHook,
+		base.Plan.Findings.Add(plan.Caution(plan.TypeHook,
 			"%s: the preview runs this hook in the namespace of environment %s",
 			ref, environment).About(ref))
 	}

@@ -17,41 +17,41 @@ import (
 )
 
 // newHistoryReader looks for unknown records in the environment and the namespace of beside.
-func (ws *workspace) newHistoryReader(ctx context.Context, beside state.Address) rollback.HistoryReader {
+func (planIn *planInput) newHistoryReader(ctx context.Context, beside state.Address) rollback.HistoryReader {
 	return func(name string) (_ *history.History, err error) {
-		rec := ws.records[name]
+		rec := planIn.records[name]
 		if rec == nil {
 			at := beside
 			at.Manifest = name
-			rec, err = ws.conn.store.Read(ctx, at)
+			rec, err = planIn.setup.store.Read(ctx, at)
 		}
 		if err != nil || !rec.Exists {
 			return nil, err
 		}
-		return history.Read(ctx, cmp.Or(ws.conn.earlyHistories, ws.conn.store), rec, ws.hasher)
+		return history.Read(ctx, cmp.Or(planIn.setup.earlyHistories, planIn.setup.store), rec, planIn.hasher)
 	}
 }
 
 // findSeries decides whether the manifests return from a series of failed runs. Those that have no part in it then
 // leave the rollback.
-func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories rollback.Histories) error {
-	series, err := rollback.ReadSeries(ws.newHistoryReader(ctx, ws.records[r.manifests[0]].Address()), histories)
+func (r *Rollback) findSeries(ctx context.Context, planIn *planInput, histories rollback.Histories) error {
+	series, err := rollback.ReadSeries(planIn.newHistoryReader(ctx, planIn.records[r.manifests[0]].Address()), histories)
 	if isFailedRequest(err) {
 		return fmt.Errorf("roll back: %w\nnothing was written: run the command again", err)
 	}
 	if err != nil {
-		ws.remarks.Add(plan.NotChecked(plan.TypeRollback, "not checked: %s: %v", rollback.UnreadSeries, err))
+		planIn.remarks.Add(plan.NotChecked(plan.TypeRollback, "not checked: %s: %v", rollback.UnreadSeries, err))
 	}
 	if !series.HasLastRunFailed(r.manifests) {
 		return nil
 	}
 	if !series.HasFailedIn(r.manifests) {
-		ws.noteFailureElsewhere(series, r.manifests, r.options.Plan.FieldManager)
+		planIn.noteFailureElsewhere(series, r.manifests, r.options.Plan.FieldManager)
 		series = series.LimitToLastRun(r.manifests)
 	}
 	if !slices.ContainsFunc(r.manifests, series.Has) {
 		err := host.Refuse("the last run is already a rollback of the failed runs: name one manifest, and use --to to choose a revision")
-		return ws.conn.suggestHistory(r.manifests[0], err)
+		return planIn.setup.suggestHistory(r.manifests[0], err)
 	}
 	r.series = series
 	r.untouched = slice.Reject(r.manifests, series.Has)
@@ -60,12 +60,12 @@ func (r *Rollback) findSeries(ctx context.Context, ws *workspace, histories roll
 }
 
 // noteFailureElsewhere explains a rollback whose manifests have all succeeded in a failed run.
-func (ws *workspace) noteFailureElsewhere(series *rollback.Series, manifests []string, fieldManager string) {
+func (planIn *planInput) noteFailureElsewhere(series *rollback.Series, manifests []string, fieldManager string) {
 	text := fmt.Sprintf("only the last run is undone. It failed in manifest %s, which isn't rolled back",
 		wording.List(series.ListFailed(manifests), maxRefusals))
-	further := ws.conn.targets.newFormatter(fieldManager).Format(series.ListFurtherCommands(manifests)...)
+	further := planIn.setup.targets.newFormatter(fieldManager).Format(series.ListFurtherCommands(manifests)...)
 	if len(further) > 0 {
 		text += ". To undo the earlier failed runs too, run:\n" + strings.Join(further, "\n")
 	}
-	ws.remarks.Add(plan.Note(plan.TypeRollback, "%s", text))
+	planIn.remarks.Add(plan.Note(plan.TypeRollback, "%s", text))
 }

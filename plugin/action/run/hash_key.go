@@ -12,22 +12,22 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-func (conn *connection) readHashKeyAhead(ctx context.Context) {
-	store := conn.store
-	conn.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
+func (setup *runSetup) readHashKeyAhead(ctx context.Context) {
+	store := setup.store
+	setup.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
 }
 
 // awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
 // created it after the early request, and then written a record with it.
-func (ws *workspace) awaitHashKey(ctx context.Context) ([]byte, error) {
-	if ws.conn.hashKey == nil {
-		return ws.conn.store.HashKey(ctx, false)
+func (planIn *planInput) awaitHashKey(ctx context.Context) ([]byte, error) {
+	if planIn.setup.hashKey == nil {
+		return planIn.setup.store.HashKey(ctx, false)
 	}
-	key, err := ws.conn.hashKey()
+	key, err := planIn.setup.hashKey()
 	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
-		slices.ContainsFunc(slices.Collect(maps.Values(ws.records)), hasKeyedHashes)
+		slices.ContainsFunc(slices.Collect(maps.Values(planIn.records)), hasKeyedHashes)
 	if lacksNeededKey {
-		return ws.conn.store.HashKey(ctx, false)
+		return planIn.setup.store.HashKey(ctx, false)
 	}
 	return key, err
 }
@@ -40,36 +40,36 @@ func hasKeyedHashes(rec *state.Record) bool {
 }
 
 // ensureHashKey creates the cluster's key for hashes, if the plan has secret values.
-func (c *comparison) ensureHashKey(ctx context.Context) error {
-	if len(c.ws.hasher.Key) > 0 || !c.Plan.NeedsHashKey() {
+func (base *basePlan) ensureHashKey(ctx context.Context) error {
+	if len(base.planIn.hasher.Key) > 0 || !base.Plan.NeedsHashKey() {
 		return nil
 	}
-	return c.createHashKey(ctx)
+	return base.createHashKey(ctx)
 }
 
-func (c *comparison) createHashKey(ctx context.Context) error {
-	key, err := c.conn.store.WithLabels(c.ws.findSharedLabels()).HashKey(ctx, true)
+func (base *basePlan) createHashKey(ctx context.Context) error {
+	key, err := base.setup.store.WithLabels(base.planIn.findSharedLabels()).HashKey(ctx, true)
 	if err != nil {
 		return err
 	}
-	c.ws.hasher.Key = key
-	c.ws.hasher.IsKeyLost = false
-	c.result.Planner.Hasher = c.ws.hasher
-	return c.Plan.Rehash(c.ws.hasher)
+	base.planIn.hasher.Key = key
+	base.planIn.hasher.IsKeyLost = false
+	base.result.Planner.Hasher = base.planIn.hasher
+	return base.Plan.Rehash(base.planIn.hasher)
 }
 
 // ensureHashKeyForFiles also creates the key for the hashes of hooks, of overrides and of Helm's values. A run can
 // do without these.
-func (f *builtFiles) ensureHashKeyForFiles(ctx context.Context, c *comparison, remarks *plan.Findings) error {
-	if err := c.ensureHashKey(ctx); err != nil {
+func (f *filesInput) ensureHashKeyForFiles(ctx context.Context, base *basePlan, remarks *plan.Findings) error {
+	if err := base.ensureHashKey(ctx); err != nil {
 		return err
 	}
 	hasHooks := f.releases().HasHooksToHash()
-	hasValues := len(f.conn.loaded.Overrides.Values.Items())+len(f.conn.loaded.Overrides.Vars) > 0 || f.ws.liveSecrets != nil
-	if len(f.ws.hasher.Key) > 0 || (!hasHooks && !hasValues) {
+	hasValues := len(f.setup.loaded.Overrides.Values.Items())+len(f.setup.loaded.Overrides.Vars) > 0 || f.planIn.liveSecrets != nil
+	if len(f.planIn.hasher.Key) > 0 || (!hasHooks && !hasValues) {
 		return nil
 	}
-	err := c.createHashKey(ctx)
+	err := base.createHashKey(ctx)
 	switch {
 	case err == nil || ctx.Err() != nil:
 		return err

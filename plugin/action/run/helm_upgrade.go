@@ -38,8 +38,8 @@ type HelmUpgrade struct {
 
 // helmPrediction collects the input for the plan of a HelmUpgrade. It uses no record, so its manifest has no name.
 type helmPrediction struct {
-	conn *connection
-	ws   *workspace
+	setup  *runSetup
+	planIn *planInput
 	// key has the namespace of the objects.
 	key helm.Key
 	// revisions are those of storage.ReadForUpgrade. first and last are zero for an installation.
@@ -51,7 +51,7 @@ type helmPrediction struct {
 	// release has the hooks of result. hooks has the facts about those that run, and course what happens to their objects.
 	release releases.Hooked
 	hooks   helmcheck.Hooks
-	course  helmcheck.Course
+	course  helmcheck.Simulation
 }
 
 // Predict has all steps to the plan of what Helm would do. It writes nothing. only selects the objects for the effects.
@@ -70,21 +70,21 @@ func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only rep
 		return nil, err
 	}
 	h.playHooks(ctx)
-	c, err := h.compareWithRelease(ctx, u.Policy)
+	base, err := h.compareWithRelease(ctx, u.Policy)
 	if err != nil {
 		return nil, err
 	}
-	h.showHooks(ctx, c.Plan)
-	h.addHookDeletions(ctx, c)
-	if err := h.addFailures(ctx, c); err != nil {
+	h.showHooks(ctx, base.Plan)
+	h.addHookDeletions(ctx, base)
+	if err := h.addFailures(ctx, base); err != nil {
 		return nil, err
 	}
-	h.addRemarks(c.Plan)
-	h.hideEditedSecrets(c.Plan)
-	c.completePlan()
-	finder := c.newFinder()
+	h.addRemarks(base.Plan)
+	h.hideEditedSecrets(base.Plan)
+	base.completePlan()
+	finder := base.newFinder()
 	finder.Hooks = h.hooks.Runs
-	return c.Plan, addEffects(ctx, finder, c.Plan, report.SelectObjects(c.Plan, only))
+	return base.Plan, addEffects(ctx, finder, base.Plan, report.SelectObjects(base.Plan, only))
 }
 
 func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPrediction, error) {
@@ -104,18 +104,18 @@ func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPredi
 	if err != nil {
 		return nil, err
 	}
-	ws, err := openWorkspace(ctx, loader, loaded, Options{})
+	planIn, err := openPlanInput(ctx, loader, loaded, Options{})
 	if err != nil {
 		return nil, err
 	}
-	ws.conn.client.ReadSchemasAhead(ctx)
-	current, _ := ws.conn.client.Namespace()
-	return &helmPrediction{conn: ws.conn, ws: ws, key: helm.Key{Name: name, Namespace: cmp.Or(namespace, current)}}, nil
+	planIn.setup.client.ReadSchemasAhead(ctx)
+	current, _ := planIn.setup.client.Namespace()
+	return &helmPrediction{setup: planIn.setup, planIn: planIn, key: helm.Key{Name: name, Namespace: cmp.Or(namespace, current)}}, nil
 }
 
 // readRelease also hides the secret values of the release, which an error of the chart may quote.
 func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
-	h.revisions, err = storage.ReadForUpgrade(ctx, h.conn.client, h.key)
+	h.revisions, err = storage.ReadForUpgrade(ctx, h.setup.client, h.key)
 	if err != nil {
 		return fmt.Errorf("read Helm's release %s in namespace %s: %w", h.key.Name, h.key.Namespace, err)
 	}
@@ -124,15 +124,15 @@ func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
 		h.last = h.revisions[len(h.revisions)-1]
 		h.key.Namespace = h.first.Namespace
 	}
-	h.ws.hideReleaseSecrets(h.revisions...)
+	h.planIn.hideReleaseSecrets(h.revisions...)
 	return nil
 }
 
 func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 	options := input.BuildOptions{
-		Client:     h.conn.client,
+		Client:     h.setup.client,
 		Namespaces: map[string]string{"": h.key.Namespace},
-		HideValues: func(values map[string]any) { h.ws.hideLiveSecrets(mask.GuessByName(values)) },
+		HideValues: func(values map[string]any) { h.planIn.hideLiveSecrets(mask.GuessByName(values)) },
 		HelmUpgrade: &builder.HelmUpgrade{
 			Revision:     h.last.Revision + 1,
 			Earlier:      chart.EarlierValues{Given: h.first.Values, Defaults: h.first.Defaults},
@@ -140,15 +140,15 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 			IsOfHelm3:    h.last.IsOfHelm3,
 		},
 	}
-	built, err := h.conn.loader.Build(ctx, h.conn.loaded, options)
+	built, err := h.setup.loader.Build(ctx, h.setup.loaded, options)
 	if err != nil {
 		return err
 	}
-	results, err := builder.Finish(ctx, built.Results, &scopes{ctx: ctx, client: h.conn.client}, h.key.Namespace)
+	results, err := builder.Finish(ctx, built.Results, &scopes{ctx: ctx, client: h.setup.client}, h.key.Namespace)
 	if err != nil {
 		return err
 	}
-	results, err = withoutExisting(ctx, h.conn.client, results, nil)
+	results, err = withoutExisting(ctx, h.setup.client, results, nil)
 	if err != nil {
 		return err
 	}
@@ -164,13 +164,13 @@ func (h *helmPrediction) hideRenderedSecrets() {
 	for _, hook := range h.result.Releases[0].Hooks {
 		next.Hooks = append(next.Hooks, hook.Object)
 	}
-	h.ws.hideReleaseSecrets(next)
-	h.ws.hideLiveSecrets(h.result.Secrets)
+	h.planIn.hideReleaseSecrets(next)
+	h.planIn.hideLiveSecrets(h.result.Secrets)
 }
 
 // placeDeployed must follow the rendering, which has read the kinds of the cluster again.
 func (h *helmPrediction) placeDeployed(ctx context.Context) (err error) {
-	h.deployed, err = inventory.PlaceObjects(ctx, h.conn.client, h.key.Namespace, h.first.Objects)
+	h.deployed, err = inventory.PlaceObjects(ctx, h.setup.client, h.key.Namespace, h.first.Objects)
 	slices.SortFunc(h.deployed, func(a, b object.Object) int { return object.CompareRefs(a.Ref(), b.Ref()) })
 	return err
 }
@@ -193,12 +193,12 @@ func (h *helmPrediction) describeUpgrade() planner.HelmUpgrade {
 
 func (h *helmPrediction) newPlanner(upgrade planner.HelmUpgrade, user planner.Policy) planner.Planner {
 	policy := planner.NewHelmPolicy(upgrade, user)
-	policy.Rules = h.ws.rules
-	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
-	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.ws.liveSecrets}}
+	policy.Rules = h.planIn.rules
+	policy.FailOn = h.setup.loaded.FailOn(policy.FailOn)
+	return planner.Planner{Cluster: h.setup.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.planIn.liveSecrets}}
 }
 
-func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {
+func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*basePlan, error) {
 	upgrade := h.describeUpgrade()
 	var entries []state.Entry
 	for _, o := range h.deployed {
@@ -212,8 +212,8 @@ func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Po
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.Commands = h.conn.lookup.Commands()
-	return &comparison{conn: h.conn, ws: h.ws, Plan: result.Plan, result: *result}, nil
+	result.Plan.Commands = h.setup.lookup.Commands()
+	return &basePlan{setup: h.setup, planIn: h.planIn, Plan: result.Plan, result: *result}, nil
 }
 
 // markObjects returns the objects as Helm sends them. crds/ and a created Namespace aren't part of the release.
@@ -237,12 +237,12 @@ func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 	for _, o := range p.Objects {
 		live = append(live, o.Live)
 	}
-	h.ws.hideLiveSecrets(h.conn.loader.Masker(false).With(live...).Secrets)
+	h.planIn.hideLiveSecrets(h.setup.loader.Masker(false).With(live...).Secrets)
 }
 
 func (h *helmPrediction) addRemarks(p *plan.Plan) {
 	results := []builder.Result{h.result}
-	h.ws.remarks.Add(preflight.ListBuildWarnings(h.result)...)
+	h.planIn.remarks.Add(preflight.ListBuildWarnings(h.result)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, results)...)
 	p.Findings.Add(input.ListUnusedValues(results)...)
 	isTracked := func(o *plan.Object) bool { return fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != "" }

@@ -13,9 +13,9 @@ const maxHookLogs = 10
 
 // followHookLog implements hooks.Runner.FollowLog. A log that can't be read doesn't stop the hook.
 func (h chartHooks) followHookLog(ctx context.Context, hook state.Key, run func()) {
-	c := h.tx.planned
+	base := h.tx.base
 	var bodies []map[string]any
-	for _, o := range c.Plan.Objects {
+	for _, o := range base.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body, o.Live)
 	}
 	for _, result := range h.results {
@@ -28,9 +28,9 @@ func (h chartHooks) followHookLog(ctx context.Context, hook state.Key, run func(
 	}
 	reader := &logs.Reader{
 		Selection: logs.Selection{Log: cluster.LogOptions{Tail: -1}},
-		Client:    c.conn.client,
-		Clock:     c.conn.loader.Clock,
-		Masker:    c.ws.masker(h.writer.options.ShowSecrets).With(bodies...),
+		Client:    base.setup.client,
+		Clock:     base.setup.loader.Clock,
+		Masker:    base.planIn.masker(h.writer.options.ShowSecrets).With(bodies...),
 		Entries:   func(context.Context) ([]state.Entry, error) { return []state.Entry{{Key: hook}}, nil },
 		Print: func(line logs.Line) error {
 			h.writer.observer.HookLogged(LogLine{line.Source, line.Text})

@@ -18,22 +18,22 @@ import (
 type describer func(plan.Manifest) journal.Intent
 
 // newIntent returns the facts that follow from the plan. Each type of run adds its own.
-func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
-	in := c.ws.findInput(m.Name)
-	policy := c.result.Planner.Policy
-	t := c.conn.targets[m.Name]
+func (base *basePlan) newIntent(m plan.Manifest) journal.Intent {
+	in := base.planIn.findInput(m.Name)
+	policy := base.result.Planner.Policy
+	t := base.setup.targets[m.Name]
 	record := state.RunInfo{
-		DefaultNamespace:  c.namespaceToRecord(m),
+		DefaultNamespace:  base.namespaceToRecord(m),
 		FieldManager:      policy.FieldManager,
-		Project:           c.conn.loaded.Project(),
+		Project:           base.setup.loaded.Project(),
 		IsInstallation:    new(t.IsInstallation),
 		CreatedNamespaces: listNamespacesToRecord(*in, policy.Prune),
 		ChartDefinitions:  in.ChartDefinitions,
 	}
-	if !t.IsInstallation && c.conn.loaded.File.IsPreview(t.Qualifier) {
+	if !t.IsInstallation && base.setup.loaded.File.IsPreview(t.Qualifier) {
 		record.CreatedNamespaces = state.MarkPreview(record.CreatedNamespaces)
 	}
-	it := journal.NewIntent(c.Plan, m, record, c.ws.hasher)
+	it := journal.NewIntent(base.Plan, m, record, base.planIn.hasher)
 	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
 	it.HasProvider = in.Authoritative
 	return it
@@ -41,17 +41,17 @@ func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
 
 // findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
 // a revision for them.
-func (c *comparison) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
+func (base *basePlan) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
 	var r history.Revision
 	var moved []state.Entry
-	reader := c.conn.store.NewReader()
-	for _, o := range c.Plan.Objects {
+	reader := base.setup.store.NewReader()
+	for _, o := range base.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
 		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()
 		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || !isLiveAndWanted {
 			continue
 		}
-		claims, err := c.result.Planner.Claims(ctx, o.Ref)
+		claims, err := base.result.Planner.Claims(ctx, o.Ref)
 		i := slices.IndexFunc(claims, func(claim planner.Claim) bool {
 			return claim.Manifest != rec.Manifest && claim.ContentHash != ""
 		})

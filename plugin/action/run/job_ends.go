@@ -13,16 +13,16 @@ import (
 
 // storeJobEnds stores the ends of Jobs in the records that the run hasn't written. It may only have waited for a Job
 // again, or have found it failed. The writer must hold no lock.
-func (w *writer) storeJobEnds(ctx context.Context, c *comparison, written *transaction) {
-	for _, m := range c.Plan.Manifests {
+func (w *writer) storeJobEnds(ctx context.Context, base *basePlan, written *transaction) {
+	for _, m := range base.Plan.Manifests {
 		if m.Record == nil || written.held[m.Name] != nil || ctx.Err() != nil {
 			continue
 		}
-		ended := listEndedJobs(c.Plan, m, written.outcome)
+		ended := listEndedJobs(base.Plan, m, written.outcome)
 		if len(ended) == 0 {
 			continue
 		}
-		if err := w.saveJobEnds(ctx, c.conn, m, ended); err != nil {
+		if err := w.saveJobEnds(ctx, base.setup, m, ended); err != nil {
 			w.result.Findings.Add(plan.Warning(plan.TypeHistory, "manifest %s: the record doesn't know how %s has ended: %v",
 				m.Name, ended[0].Key.Ref(), err).In(m.Name))
 		}
@@ -49,8 +49,8 @@ func listEndedJobs(p *plan.Plan, m plan.Manifest, outcome apply.Result) (ended [
 	return ended
 }
 
-func (w *writer) saveJobEnds(ctx context.Context, conn *connection, m plan.Manifest, ended []state.Entry) error {
-	if err := w.lockRecords(ctx, conn, m); err != nil {
+func (w *writer) saveJobEnds(ctx context.Context, setup *runSetup, m plan.Manifest, ended []state.Entry) error {
+	if err := w.lockRecords(ctx, setup, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)

@@ -17,15 +17,15 @@ import (
 // locks are the locked records of a run, by manifest.
 type locks map[string]*state.Session
 
-// replanner returns the proposal that replaces an outdated one.
-type replanner func(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error)
+// replanner returns the pending run that replaces an outdated one.
+type replanner func(ctx context.Context, w *writer, changed *records.ChangedError) (*pendingRun, error)
 
-// lock locks the records of a proposal. If another run has changed one of them since the plan was made, it plans
+// lock locks the records of a pending run. If another run has changed one of them since the plan was made, it plans
 // again while it holds the locks. Call unlock even after an error.
-func (w *writer) lock(ctx context.Context, p *proposal, planAgain replanner) error {
-	w.finishKilledMoves(ctx, p.conn.lookup, p.listToLock())
+func (w *writer) lock(ctx context.Context, p *pendingRun, planAgain replanner) error {
+	w.finishKilledMoves(ctx, p.setup.lookup, p.listToLock())
 	for tries := 0; ; tries++ {
-		err := w.lockAll(ctx, p.conn, p.listToLock())
+		err := w.lockAll(ctx, p.setup, p.listToLock())
 		changed, hasChanged := errors.AsType[*records.ChangedError](err)
 		if !hasChanged || tries > 2*len(p.Plan().Manifests) {
 			return err
@@ -59,19 +59,19 @@ func (w *writer) finishKilledMoves(ctx context.Context, lookup *records.Lookup, 
 }
 
 // lockAll locks the records of sorted manifests. It returns a *ChangedError if one has changed since the plan was made.
-func (w *writer) lockAll(ctx context.Context, conn *connection, manifests []plan.Manifest) error {
+func (w *writer) lockAll(ctx context.Context, setup *runSetup, manifests []plan.Manifest) error {
 	if len(manifests) == 0 {
 		return nil
 	}
-	w.askForUsername(ctx, conn.client)
-	conn.store.MayInterrupt = w.mayInterrupt
-	if err := w.lockRecords(ctx, conn, manifests...); err != nil {
+	w.askForUsername(ctx, setup.client)
+	setup.store.MayInterrupt = w.mayInterrupt
+	if err := w.lockRecords(ctx, setup, manifests...); err != nil {
 		return err
 	}
 	if changed := w.held.findChange(manifests); changed != nil {
 		return changed
 	}
-	return checkStillNew(ctx, conn.store, manifests)
+	return checkStillNew(ctx, setup.store, manifests)
 }
 
 // findChange returns nil if the locked records are those of the plan. It prefers a change that isn't expected.
@@ -87,7 +87,7 @@ func (l locks) findChange(manifests []plan.Manifest) (changed *records.ChangedEr
 
 // lockRecords takes the locks of sorted manifests, unless the writer holds them. A second plan may need a further
 // lock. The writer then first releases the later ones, since the holder of that lock may be waiting for them.
-func (w *writer) lockRecords(ctx context.Context, conn *connection, manifests ...plan.Manifest) error {
+func (w *writer) lockRecords(ctx context.Context, setup *runSetup, manifests ...plan.Manifest) error {
 	first := slices.IndexFunc(manifests, w.held.lacks)
 	if first < 0 {
 		return nil
@@ -96,9 +96,9 @@ func (w *writer) lockRecords(ctx context.Context, conn *connection, manifests ..
 	w.held.cutFrom(missing[0].Name).release(ctx, &w.result.Findings)
 	var planned []state.PlannedRecord
 	for _, m := range missing {
-		planned = append(planned, state.PlannedRecord{Record: m.Record, Labels: conn.findOwnLabels(m.Record)})
+		planned = append(planned, state.PlannedRecord{Record: m.Record, Labels: setup.findOwnLabels(m.Record)})
 	}
-	sessions, err := conn.store.BeginRun(ctx, planned, w.options.Operation)
+	sessions, err := setup.store.BeginRun(ctx, planned, w.options.Operation)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func hasShownChanges(shown, next *plan.Plan, changed *records.ChangedError) bool
 // acceptSecondPlan returns nil if the run may continue with a second plan. The user must confirm changes that
 // weren't shown, so the run ends. Only runs without confirmation show the new plan and continue.
 func (w *writer) acceptSecondPlan(
-	ctx context.Context, next *proposal, changed *records.ChangedError, wasShown bool,
+	ctx context.Context, next *pendingRun, changed *records.ChangedError, wasShown bool,
 ) error {
 	if next.refusalErr != nil {
 		return next.refusalErr
@@ -184,23 +184,24 @@ func (w *writer) acceptSecondPlan(
 // replaceProposal is the second plan of a run that was planned from its records. planAgain must set *p. The run ends if
 // another run has destroyed a record, so that the same words now mean another one. It returns the first plan.
 func replaceProposal(
-	ctx context.Context, p *proposal, planAgain func(context.Context) error, changed *records.ChangedError,
+	ctx context.Context, p *pendingRun, planAgain func(context.Context) error, changed *records.ChangedError,
 ) (*plan.Plan, error) {
-	first := p.planned
+	first := p.base
 	if err := planAgain(ctx); err != nil {
 		return nil, err
 	}
-	if !p.conn.targets.hasSameRecords(first.conn.targets) {
+	if !p.setup.targets.hasSameRecords(first.setup.targets) {
 		return nil, changed
 	}
 	return first.Plan, p.findEffects(ctx)
 }
 
-// expectNewUIDs tells the records which of their objects a plan creates again. It may do so with a deleted giver.
+// expectNewUIDs tells the records which of their objects a plan creates again. It may do so with a deleted current
+// holder.
 func (l locks) expectNewUIDs(p *plan.Plan) {
 	for _, o := range p.Objects {
 		session := l[o.Manifest]
-		mayReturn := o.Op == plan.OpDelete && o.Handover.IsGiver
+		mayReturn := o.Op == plan.OpDelete && o.Handover.IsCurrentHolder
 		if session != nil && (o.Op == plan.OpCreate || o.Op == plan.OpReplace || mayReturn) {
 			session.ExpectNewUID(o.Ref)
 		}

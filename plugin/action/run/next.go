@@ -13,8 +13,8 @@ import (
 )
 
 // needsAdvice reports whether a run has failed in a way that further commands may help with.
-func (conn *connection) needsAdvice(ctx context.Context, err error) bool {
-	return err != nil && ctx.Err() == nil && !conn.loaded.File.IsBuiltIn
+func (setup *runSetup) needsAdvice(ctx context.Context, err error) bool {
+	return err != nil && ctx.Err() == nil && !setup.loaded.File.IsBuiltIn
 }
 
 // isResultUnknown reports whether a run has only failed to read its objects or to save its record, so its release may be good.
@@ -34,35 +34,35 @@ func isResultUnknown(outcome apply.Result) bool {
 
 // suggestNext returns the commands that replace outdated Pods, or else one that shows more about the first
 // object in trouble.
-func (c *comparison) suggestNext(outcome apply.Result) NextCommands {
-	if restarts := c.suggestRestarts(outcome); len(restarts) > 0 {
+func (base *basePlan) suggestNext(outcome apply.Result) NextCommands {
+	if restarts := base.suggestRestarts(outcome); len(restarts) > 0 {
 		const note = "The failing Pods are older than their restored settings. Replace them, and run the same command again."
 		return NextCommands{Restarts: restarts, Notes: []string{note}}
 	}
 	recorded := slice.Reject(outcome.Objects, func(o apply.ObjectResult) bool { return o.IsOutside })
 	for _, o := range recorded {
 		if o.HasLog {
-			return NextCommands{Logs: c.inspectCommand("logs", o)}
+			return NextCommands{Logs: base.inspectCommand("logs", o)}
 		}
 	}
 	for _, o := range recorded {
 		if o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written) {
-			return NextCommands{Status: c.inspectCommand("status", o)}
+			return NextCommands{Status: base.inspectCommand("status", o)}
 		}
 	}
 	return NextCommands{}
 }
 
 // inspectCommand returns a command for one object. It names the group only if it is needed.
-func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
+func (base *basePlan) inspectCommand(verb string, o apply.ObjectResult) string {
 	ref := o.Ref
 	kind := ref.Kind
-	for _, other := range c.Plan.Objects {
+	for _, other := range base.Plan.Objects {
 		if other.Ref.Kind == ref.Kind && other.Ref.Name == ref.Name && other.Ref.Group != ref.Group {
 			kind = ref.GroupKind().String()
 		}
 	}
-	return c.conn.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name)
+	return base.setup.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name)
 }
 
 func (all targets) newFormatter(fieldManager string) rollback.Formatter {
@@ -71,14 +71,14 @@ func (all targets) newFormatter(fieldManager string) rollback.Formatter {
 
 // suggestRestarts returns the commands that replace the Pods which have missed their restored settings. It returns
 // none if the run has also failed for another reason.
-func (c *comparison) suggestRestarts(outcome apply.Result) (commands []string) {
+func (base *basePlan) suggestRestarts(outcome apply.Result) (commands []string) {
 	for _, o := range outcome.Objects {
 		switch {
 		case o.Outcome != apply.OutcomeFailed:
 		case o.Restart == nil || len(outcome.Gates) > 0:
 			return nil
 		default:
-			commands = append(commands, c.Plan.Commands.Kubectl(o.Restart...))
+			commands = append(commands, base.Plan.Commands.Kubectl(o.Restart...))
 		}
 	}
 	return commands

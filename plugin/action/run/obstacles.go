@@ -17,13 +17,13 @@ import (
 )
 
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
-func (p *proposal) findObstacle() error {
-	current := p.planned.Plan
+func (p *pendingRun) findObstacle() error {
+	current := p.base.Plan
 	unwritableErr := unwritableError(current)
 	switch {
 	case p.refusalErr != nil:
 		return p.refusalErr
-	case isStoppedByHolds(current, p.planned.ws.records):
+	case isStoppedByHolds(current, p.base.planIn.records):
 		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(current.Leftover))
 	case p.incompleteErr != nil:
 		return p.incompleteErr

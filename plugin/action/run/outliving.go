@@ -22,9 +22,9 @@ func listOutliving(leftover []plan.Leftover, manifest string) (refs []object.Ref
 
 // keepsPreview reports whether a record must stay for its Namespace. Otherwise no command would list the preview
 // any more. Without the tazuna.yaml, any environment may be a preview.
-func (conn *connection) keepsPreview(manifest string, leftover []plan.Leftover) bool {
-	t := conn.targets[manifest]
-	file := conn.loaded.File
+func (setup *runSetup) keepsPreview(manifest string, leftover []plan.Leftover) bool {
+	t := setup.targets[manifest]
+	file := setup.loaded.File
 	mayBePreview := t.Qualifier != "" && !t.IsInstallation && (file.IsPreview(t.Qualifier) || !file.DescribesProject)
 	return mayBePreview &&
 		slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
@@ -32,7 +32,7 @@ func (conn *connection) keepsPreview(manifest string, leftover []plan.Leftover) 
 
 // forgetOutliving empties a record that only has objects that outlive its releases. It reports whether the record
 // has no other objects.
-func (conn *connection) forgetOutliving(
+func (setup *runSetup) forgetOutliving(
 	manifest string, session *state.Session, leftover []plan.Leftover,
 ) (hasNoOthers bool) {
 	outliving := listOutliving(leftover, manifest)
@@ -40,7 +40,7 @@ func (conn *connection) forgetOutliving(
 	if slices.ContainsFunc(entries, func(e state.Entry) bool { return !slices.Contains(outliving, e.Key.Ref()) }) {
 		return false
 	}
-	if !conn.keepsPreview(manifest, leftover) {
+	if !setup.keepsPreview(manifest, leftover) {
 		for _, e := range entries {
 			session.Removed(e.Key)
 		}
@@ -49,16 +49,16 @@ func (conn *connection) forgetOutliving(
 }
 
 // noteOutliving names the objects that stay after their releases have ended.
-func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Findings) {
-	for _, m := range c.Plan.Manifests {
+func (base *basePlan) noteOutliving(leftover []plan.Leftover, remarks *plan.Findings) {
+	for _, m := range base.Plan.Manifests {
 		refs := listOutliving(leftover, m.Name)
 		if len(refs) == 0 {
 			continue
 		}
 		advice := "A later installation uses them"
-		if c.conn.keepsPreview(m.Name, leftover) {
+		if base.setup.keepsPreview(m.Name, leftover) {
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
-			if c.result.Planner.PruneProtected {
+			if base.result.Planner.PruneProtected {
 				advice = "The record stays for the Namespace: resolve the reason above, and run destroy again"
 			}
 		}

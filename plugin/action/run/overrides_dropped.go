@@ -10,7 +10,7 @@ import (
 // storeDroppedOverrides updates the records of the unchanged manifests that no longer need an override of their last
 // run. Otherwise the next change would get a warning about that override. written is the transaction of the other
 // records. The writer must hold no lock.
-func (w *writer) storeDroppedOverrides(ctx context.Context, p *Planned, written *transaction, describe describer) {
+func (w *writer) storeDroppedOverrides(ctx context.Context, p *FullPlan, written *transaction, describe describer) {
 	for _, m := range p.Plan.Manifests {
 		if written.held[m.Name] != nil || !p.dropsNeedlessOverride(m) || ctx.Err() != nil {
 			continue
@@ -24,17 +24,17 @@ func (w *writer) storeDroppedOverrides(ctx context.Context, p *Planned, written 
 }
 
 // dropsNeedlessOverride reports whether no object or hook of a manifest differs, although the run lacks an override.
-func (p *Planned) dropsNeedlessOverride(m plan.Manifest) bool {
+func (p *FullPlan) dropsNeedlessOverride(m plan.Manifest) bool {
 	if m.Record == nil || !m.Record.Exists || m.Record.LastRun.Result == state.ResultRunning {
 		return false
 	}
 	isUnchanged := !p.Plan.HasChanges(m.Name) && !p.Plan.Partial(m.Name)
-	return isUnchanged && p.files.conn.loaded.Selected[m.Name] && p.files.compareOverrides(m).HasMissing()
+	return isUnchanged && p.files.setup.loaded.Selected[m.Name] && p.files.compareOverrides(m).HasMissing()
 }
 
-func (w *writer) replaceOverrides(ctx context.Context, p *Planned, m plan.Manifest, describe describer) error {
-	conn := p.compared.conn
-	if err := w.lockRecords(ctx, conn, m); err != nil {
+func (w *writer) replaceOverrides(ctx context.Context, p *FullPlan, m plan.Manifest, describe describer) error {
+	setup := p.base.setup
+	if err := w.lockRecords(ctx, setup, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)
@@ -43,12 +43,12 @@ func (w *writer) replaceOverrides(ctx context.Context, p *Planned, m plan.Manife
 	if now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
 		return nil // a later run has stored its own overrides
 	}
-	if err := p.files.ensureHashKeyForFiles(ctx, p.compared, &w.result.Findings); err != nil {
+	if err := p.files.ensureHashKeyForFiles(ctx, p.base, &w.result.Findings); err != nil {
 		return err
 	}
 	it := describe(m)
 	origin := it.NewOrigin()
-	origin.Username = w.findUsername(ctx, conn.client)
+	origin.Username = w.findUsername(ctx, setup.client)
 	session.ReplaceOverrides(origin, it.Record.Renderings)
 	return session.Save(ctx, true, now.Metadata)
 }

@@ -14,19 +14,19 @@ import (
 )
 
 // readClaims returns a function that reads all records when it is first called.
-func (ws *workspace) readClaims() planner.Claims {
+func (planIn *planInput) readClaims() planner.Claims {
 	var once sync.Once
 	var all map[object.Ref][]planner.Claim
 	var err error
 	return func(ctx context.Context, ref object.Ref) ([]planner.Claim, error) {
-		once.Do(func() { all, err = ws.listClaimsOfRecords(ctx) })
+		once.Do(func() { all, err = planIn.listClaimsOfRecords(ctx) })
 		return all[ref], err
 	}
 }
 
 // listOutsideHolders implements apply.Holders.
-func (ws *workspace) listOutsideHolders(ctx context.Context) (map[object.Ref]string, error) {
-	all, err := ws.listClaimsOfRecords(ctx)
+func (planIn *planInput) listOutsideHolders(ctx context.Context) (map[object.Ref]string, error) {
+	all, err := planIn.listClaimsOfRecords(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -41,13 +41,13 @@ func (ws *workspace) listOutsideHolders(ctx context.Context) (map[object.Ref]str
 }
 
 // listClaimsOfRecords reads which objects the records of the cluster list now.
-func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
+func (planIn *planInput) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
 	var own []state.Address
 	isInRun := map[string]bool{}
-	for _, at := range ws.conn.renamed {
+	for _, at := range planIn.setup.renamed {
 		isInRun[at.String()] = true
 	}
-	for _, in := range ws.inputs {
+	for _, in := range planIn.manifests {
 		if in.Record != nil && in.Record.OldCopy != nil {
 			isInRun[in.Record.OldCopy.Address().String()] = true
 		}
@@ -56,7 +56,7 @@ func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]
 			isInRun[in.Record.Address().String()] = true
 		}
 	}
-	holders, err := ws.conn.store.Holders(ctx, own)
+	holders, err := planIn.setup.store.Holders(ctx, own)
 	out := map[object.Ref][]planner.Claim{}
 	for ref, list := range holders {
 		bare := object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name} // the original tool gives cluster-scoped objects a namespace
@@ -73,10 +73,10 @@ func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]
 
 // readClaimsAhead starts the read that a new image needs if another environment may share its workload. It returns a
 // function that waits for the end of the read.
-func (f *builtFiles) readClaimsAhead(ctx context.Context, claims planner.Claims) (wait func()) {
+func (f *filesInput) readClaimsAhead(ctx context.Context, claims planner.Claims) (wait func()) {
 	needsClaims := func(r builder.Result) bool {
-		rec := f.ws.records[r.Manifest]
-		return rec != nil && len(rec.Siblings) > 0 && f.conn.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
+		rec := f.planIn.records[r.Manifest]
+		return rec != nil && len(rec.Siblings) > 0 && f.setup.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
 	}
 	if !slices.ContainsFunc(f.results, needsClaims) {
 		return func() {}

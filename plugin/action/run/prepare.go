@@ -24,10 +24,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// builtFiles is a workspace whose desired objects come from files. diff and apply have one.
-type builtFiles struct {
-	conn *connection
-	ws   *workspace
+// filesInput is the planInput of diff and apply, with the facts of the build that has rendered its objects.
+type filesInput struct {
+	setup  *runSetup
+	planIn *planInput
 	// results has the built manifests. built has the facts about them that targets depend on.
 	results []builder.Result
 	built   map[string]*targeting.Built
@@ -44,8 +44,8 @@ type builtFiles struct {
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.
 	emptyFiles []string
 	// helmReleases has the releases of the run that Helm has installed and still lists.
-	helmReleases map[helm.Key]int
-	helmHomes    storage.Homes
+	helmReleases   map[helm.Key]int
+	helmNamespaces storage.Namespaces
 	// fingerprint allows the plan to skip objects that are unchanged according to their record or the
 	// local cache. It may be nil.
 	fingerprint func() (string, error)
@@ -62,61 +62,61 @@ type buildOptions struct {
 	saved *SavedPlan
 	// willPlan starts the requests that a plan needs.
 	willPlan bool
-	// hasPlanned is set for the second round of buildAndPlan. The first one has found upgrades and homes.
-	hasPlanned bool
-	upgrades   []releases.ID
-	homes      storage.Homes
+	// hasPlanned is set for the second round of buildAndPlan. The first one has found upgrades and helmNamespaces.
+	hasPlanned     bool
+	upgrades       []releases.ID
+	helmNamespaces storage.Namespaces
 }
 
 // openFiles loads the manifests of a source, and reads their likely records. It writes nothing.
-func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*builtFiles, error) {
+func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*filesInput, error) {
 	loaded, err := loader.Load(o.Source)
 	if err != nil {
 		return nil, err
 	}
-	ws, err := openWorkspace(ctx, loader, loaded, o)
+	planIn, err := openPlanInput(ctx, loader, loaded, o)
 	if err != nil {
 		return nil, err
 	}
-	f := &builtFiles{
-		conn:             ws.conn,
-		ws:               ws,
+	f := &filesInput{
+		setup:            planIn.setup,
+		planIn:           planIn,
 		built:            map[string]*targeting.Built{},
 		saved:            b.saved,
-		helmHomes:        b.homes,
+		helmNamespaces:   b.helmNamespaces,
 		upgrades:         releases.Upgrades{All: o.Plan.WriteUnchanged, Releases: b.upgrades},
 		changesNamespace: o.Plan.ChangeNamespace,
 	}
 
 	// These requests overlap with those for the records, and with the build.
-	f.conn.readHashKeyAhead(ctx)
+	f.setup.readHashKeyAhead(ctx)
 	if loaded.Source.ImagesFrom != "" && b.saved == nil {
-		f.conn.readImageSourceAhead(ctx)
+		f.setup.readImageSourceAhead(ctx)
 	}
 	if b.willPlan {
-		f.conn.client.ReadSchemasAhead(ctx)
+		f.setup.client.ReadSchemasAhead(ctx)
 	}
 
 	if b.willPlan && loaded.IsRecorded {
-		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.conn.client) })
+		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.setup.client) })
 	}
 	return f, f.findTargets(ctx)
 }
 
 // prepareForPlan checks the last build against the records, and makes the inputs of the planner.
-func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
+func (f *filesInput) prepareForPlan(ctx context.Context, b buildOptions) error {
 	if err := f.checkRecords(ctx); err != nil {
 		return err
 	}
-	if err := f.images.check(f.conn.loaded, f.results, &f.ws.remarks); err != nil {
+	if err := f.images.check(f.setup.loaded, f.results, &f.planIn.remarks); err != nil {
 		return err
 	}
 	f.keepInstallOnly()
-	go f.ws.rules.Digest() // the planner needs it before its first request
+	go f.planIn.rules.Digest() // the planner needs it before its first request
 	if err := f.makeInputs(ctx, b.started); err != nil {
 		return err
 	}
-	f.ws.setOwnLabels()
+	f.planIn.setOwnLabels()
 	if b.willPlan {
 		f.readUndoneAhead(ctx)
 	}
@@ -124,27 +124,27 @@ func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 }
 
 // keepInstallOnly keeps the objects and the fields that charts only render for an installation.
-func (f *builtFiles) keepInstallOnly() {
+func (f *filesInput) keepInstallOnly() {
 	kept, more := f.releases().KeepInstallOnly()
-	f.ws.records = kept
+	f.planIn.records = kept
 	if len(more.RebaseRules) > 0 {
-		f.ws.rules = new(f.ws.rules.With(more))
+		f.planIn.rules = new(f.planIn.rules.With(more))
 		f.ownRules = f.ownRules.With(more)
 	}
 }
 
 // releases returns the releases of the run's charts.
-func (f *builtFiles) releases() releases.Set {
-	charts := f.ws.newReleases(f.results)
+func (f *filesInput) releases() releases.Set {
+	charts := f.planIn.newReleases(f.results)
 	charts.Saved = f.saved.releases()
 	charts.Upgrades = f.upgrades
-	charts.Homes = f.helmHomes
+	charts.StorageNamespaces = f.helmNamespaces
 	charts.Listed = f.helmReleases
 	return charts
 }
 
 // findImages returns the images that the build adds to those of --image, by manifest.
-func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images, error) {
+func (f *filesInput) findImages(ctx context.Context) (map[string]override.Images, error) {
 	if f.saved != nil {
 		f.images = deployedImages{list: f.saved.File.Images}
 		return f.images.parse()
@@ -152,10 +152,10 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 	if f.images.isComplete {
 		return f.images.parse()
 	}
-	if f.conn.loaded.UsesDeployedImages() && !f.conn.loaded.IsRecorded {
+	if f.setup.loaded.UsesDeployedImages() && !f.setup.loaded.IsRecorded {
 		return nil, errors.New("--keep-images and --images-from need a record: name the manifest")
 	}
-	deployed, err := readDeployedImages(ctx, f.ws)
+	deployed, err := readDeployedImages(ctx, f.planIn)
 	if err != nil {
 		return nil, err
 	}
@@ -164,32 +164,32 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 }
 
 // placeRecords decides where the new records of a run that writes are stored.
-func (ws *workspace) placeRecords(ctx context.Context) (err error) {
-	for i := range ws.inputs {
-		in := &ws.inputs[i]
+func (planIn *planInput) placeRecords(ctx context.Context) (err error) {
+	for i := range planIn.manifests {
+		in := &planIn.manifests[i]
 		if in.Record != nil && !in.Unselected && err == nil {
-			in.Record, err = ws.conn.lookup.Place(ctx, in.Record)
-			ws.records[in.Manifest] = in.Record
+			in.Record, err = planIn.setup.lookup.Place(ctx, in.Record)
+			planIn.records[in.Manifest] = in.Record
 		}
 	}
 	return err
 }
 
 // checkRecords refuses the records of another project, and notes what the user should know about the others.
-func (f *builtFiles) checkRecords(ctx context.Context) error {
-	current, _ := f.conn.client.Namespace()
-	for _, name := range slices.Sorted(maps.Keys(f.ws.records)) {
-		rec := f.ws.records[name]
-		if err := f.conn.lookup.CheckProject(ctx, rec); err != nil {
+func (f *filesInput) checkRecords(ctx context.Context) error {
+	current, _ := f.setup.client.Namespace()
+	for _, name := range slices.Sorted(maps.Keys(f.planIn.records)) {
+		rec := f.planIn.records[name]
+		if err := f.setup.lookup.CheckProject(ctx, rec); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			f.ws.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
+			f.planIn.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
 		}
-		f.ws.warnAboutDamage(rec)
-		f.conn.lookup.SuggestMigration(ctx, rec)
-		if f.conn.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
-			f.ws.remarks.Add(preflight.AnnounceNamespace(f.conn.targets[name], rec, current)...)
+		f.planIn.warnAboutDamage(rec)
+		f.setup.lookup.SuggestMigration(ctx, rec)
+		if f.setup.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
+			f.planIn.remarks.Add(preflight.AnnounceNamespace(f.setup.targets[name], rec, current)...)
 		}
 	}
 	return nil
@@ -205,23 +205,23 @@ func relevantNotes(rec *state.Record) []string {
 }
 
 // build builds all manifests for their targets.
-func (f *builtFiles) build(ctx context.Context) error {
+func (f *filesInput) build(ctx context.Context) error {
 	deployed, err := f.findImages(ctx)
 	if err != nil {
 		return err
 	}
 	options := input.BuildOptions{
-		Client:     f.conn.client,
-		Namespaces: f.conn.targets.listNamespaces(),
+		Client:     f.setup.client,
+		Namespaces: f.setup.targets.listNamespaces(),
 		History:    f.releases().History,
 		Images:     deployed,
 	}
-	built, err := f.conn.loader.Build(ctx, f.conn.loaded, options)
+	built, err := f.setup.loader.Build(ctx, f.setup.loaded, options)
 	if err != nil {
 		return err
 	}
 	f.results = built.Results
-	f.ws.rules = &built.Rules
+	f.planIn.rules = &built.Rules
 	f.ownRules = built.OwnRules
 	f.failed = built.Failed
 	f.emptyFiles = built.EmptyFiles
@@ -230,31 +230,31 @@ func (f *builtFiles) build(ctx context.Context) error {
 		return err
 	}
 	go built.Rules.Digest() // the planner needs it later
-	kinds := &scopes{ctx: ctx, client: f.conn.client}
+	kinds := &scopes{ctx: ctx, client: f.setup.client}
 	defined := builder.WithDefinitions(f.results, kinds)
 	for i, r := range f.results {
-		namespace := f.conn.targets[r.Manifest].Namespace
+		namespace := f.setup.targets[r.Manifest].Namespace
 		f.built[r.Manifest] = describeBuilt(r, namespace, defined)
 		f.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)
 	}
 	results, err := builder.Finish(ctx, f.results, kinds, "")
 	if kinds.err != nil { // one error for the connection, not one for each object
-		return fmt.Errorf("discover the kinds that %s serves: %w", f.conn.client.Context().Server, kinds.err)
+		return fmt.Errorf("discover the kinds that %s serves: %w", f.setup.client.Context().Server, kinds.err)
 	}
 	if err != nil {
 		return err
 	}
-	f.results, err = withoutExisting(ctx, f.conn.client, results, f.ws.records)
+	f.results, err = withoutExisting(ctx, f.setup.client, results, f.planIn.records)
 	if err != nil {
 		return err
 	}
-	return preflight.RefuseReserved(f.conn.store.Home, f.results)
+	return preflight.RefuseReserved(f.setup.store.RecordNamespace, f.results)
 }
 
 // listTexts returns the texts that the selected manifests have for the user.
-func (f *builtFiles) listTexts() (all []ManifestText) {
+func (f *filesInput) listTexts() (all []ManifestText) {
 	for _, r := range f.results {
-		if r.Text != "" && f.conn.loaded.Selected[r.Manifest] {
+		if r.Text != "" && f.setup.loaded.Selected[r.Manifest] {
 			all = append(all, ManifestText{r.Manifest, r.Text})
 		}
 	}

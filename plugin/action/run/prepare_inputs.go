@@ -21,34 +21,34 @@ import (
 )
 
 // makeInputs sets the inputs of the planner.
-func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
+func (f *filesInput) makeInputs(ctx context.Context, started time.Time) error {
 	f.warnAboutRules()
 	if err := f.readHashKey(ctx); err != nil {
-		f.ws.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
+		f.planIn.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
-		f.ws.remarks.Add(preflight.ListBuildWarnings(r)...)
-		f.ws.addInput(planner.Input{
+		f.planIn.remarks.Add(preflight.ListBuildWarnings(r)...)
+		f.planIn.addInput(planner.Input{
 			Manifest:         r.Manifest,
 			Objects:          r.Objects,
-			Record:           f.ws.records[r.Manifest],
+			Record:           f.planIn.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace,
-			Unselected:       !f.conn.loaded.Selected[r.Manifest],
+			Unselected:       !f.setup.loaded.Selected[r.Manifest],
 			Authoritative:    r.AlwaysSync,
-			Project:          f.conn.loaded.Project(),
+			Project:          f.setup.loaded.Project(),
 			Refused:          preflight.ListDuplicates(r),
 			Hooks:            f.releases().HookRefs(r),
 			Releases:         f.releases().Keys(r),
 		}, r.Releases)
-		releases.KeepOutliving(f.ws.findInput(r.Manifest), r.Releases)
+		releases.KeepOutliving(f.planIn.findInput(r.Manifest), r.Releases)
 	}
 	f.dropUndeclared(ctx)
 	return f.nameVersions(ctx, started)
 }
 
 // dropUndeclared implements --validate=warn and --validate=ignore.
-func (f *builtFiles) dropUndeclared(ctx context.Context) {
-	level := f.conn.loaded.Source.Validate
+func (f *filesInput) dropUndeclared(ctx context.Context) {
+	level := f.setup.loaded.Source.Validate
 	if level != "warn" && level != "ignore" {
 		return
 	}
@@ -63,19 +63,19 @@ func (f *builtFiles) dropUndeclared(ctx context.Context) {
 			}
 		}
 	}
-	dropped := planner.DropUndeclared(ctx, f.conn.client, f.ws.inputs, all)
+	dropped := planner.DropUndeclared(ctx, f.setup.client, f.planIn.manifests, all)
 	if level == "warn" {
-		f.ws.remarks.AddCautions(plan.TypeInput, dropped)
+		f.planIn.remarks.AddCautions(plan.TypeInput, dropped)
 	}
 }
 
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
 // values. A cluster without a key isn't an error.
-func (f *builtFiles) readHashKey(ctx context.Context) error {
-	key, err := f.ws.awaitHashKey(ctx)
-	f.ws.hasher = state.NewHasher(key, err)
-	f.ws.hasher.Hide = f.findHiddenPlaces(ctx)
-	f.ws.hasher.Secrets = builder.SecretsOf(f.results)
+func (f *filesInput) readHashKey(ctx context.Context) error {
+	key, err := f.planIn.awaitHashKey(ctx)
+	f.planIn.hasher = state.NewHasher(key, err)
+	f.planIn.hasher.Hide = f.findHiddenPlaces(ctx)
+	f.planIn.hasher.Secrets = builder.SecretsOf(f.results)
 	if errors.Is(err, state.ErrNoHashKey) || !f.hasHashedValues() {
 		return nil
 	}
@@ -84,16 +84,16 @@ func (f *builtFiles) readHashKey(ctx context.Context) error {
 
 // findHiddenPlaces returns mask.Hasher.Hide: the rules of the files, and the secret settings of Applications. Without
 // a schema, the places that the record hides stay hidden.
-func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
+func (f *filesInput) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
 	settings := map[object.Ref][]mask.Rule{}
-	config := f.ws.rules
+	config := f.planIn.rules
 	for _, r := range f.results {
 		for _, o := range r.Objects {
 			if !kinds.IsApplication(o.Ref()) {
 				continue
 			}
-			hidden, isKnown := f.conn.settings.FindSecrets(ctx, o.Body)
-			e, isRecorded := cmp.Or(f.ws.records[r.Manifest], &state.Record{}).Find(o.Ref())
+			hidden, isKnown := f.setup.settings.FindSecrets(ctx, o.Body)
+			e, isRecorded := cmp.Or(f.planIn.records[r.Manifest], &state.Record{}).Find(o.Ref())
 			if isRecorded && !isKnown {
 				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
 			}
@@ -107,8 +107,8 @@ func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) 
 
 // hasHashedValues reports whether any built or recorded object has values that a record stores as
 // hashes.
-func (f *builtFiles) hasHashedValues() bool {
-	for _, rec := range f.ws.records {
+func (f *filesInput) hasHashedValues() bool {
+	for _, rec := range f.planIn.records {
 		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 			return true
 		}
@@ -116,7 +116,7 @@ func (f *builtFiles) hasHashedValues() bool {
 	for _, r := range f.results {
 		hasSecretValues := func(o object.Object) bool {
 			ref := o.Ref()
-			return ref.GroupKind() == kinds.Secret || len(f.ws.hasher.Hidden(o.Body)) > 0
+			return ref.GroupKind() == kinds.Secret || len(f.planIn.hasher.Hidden(o.Body)) > 0
 		}
 		if slices.ContainsFunc(r.Objects, hasSecretValues) {
 			return true
@@ -127,30 +127,30 @@ func (f *builtFiles) hasHashedValues() bool {
 
 // nameVersions renames versioned objects to their current version, in the inputs and in the
 // results.
-func (f *builtFiles) nameVersions(ctx context.Context, started time.Time) error {
+func (f *filesInput) nameVersions(ctx context.Context, started time.Time) error {
 	policy := planner.ManifestPolicy()
-	policy.Rules = f.ws.rules
-	versions := planner.Planner{Cluster: f.conn.client, Policy: policy, Hasher: f.ws.hasher}
-	for i := range f.ws.inputs {
-		in, err := versions.WithRenewals(ctx, f.ws.inputs[i], started)
+	policy.Rules = f.planIn.rules
+	versions := planner.Planner{Cluster: f.setup.client, Policy: policy, Hasher: f.planIn.hasher}
+	for i := range f.planIn.manifests {
+		in, err := versions.WithRenewals(ctx, f.planIn.manifests[i], started)
 		if err == nil {
 			in, err = versions.WithVersions(ctx, in)
 		}
 		if err != nil {
 			return err
 		}
-		f.ws.inputs[i] = in
+		f.planIn.manifests[i] = in
 		f.results[i].Objects = in.Objects
 	}
 	return nil
 }
 
 // warnAboutRules warns about rules and annotations that have no effect.
-func (f *builtFiles) warnAboutRules() {
+func (f *filesInput) warnAboutRules() {
 	var all []object.Object
 	for _, r := range f.results {
 		all = append(all, r.Objects...)
 	}
-	f.ws.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.ws.rules, all))
-	f.ws.remarks.Add(noteIgnoredAnnotations(all)...)
+	f.planIn.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.planIn.rules, all))
+	f.planIn.remarks.Add(noteIgnoredAnnotations(all)...)
 }

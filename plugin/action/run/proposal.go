@@ -16,10 +16,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// proposal is a plan with its work, and with the reasons not to write it. Each type of run embeds one.
-type proposal struct {
-	conn     *connection
-	planned  *comparison
+// pendingRun is the last stage before a run writes: the plan that the user confirms, its effects, and the reasons to
+// refuse it. Each type of run embeds one.
+type pendingRun struct {
+	setup    *runSetup
+	base     *basePlan
 	isDryRun bool
 	// toLock has the names of the manifests whose records the run locks.
 	toLock sets.Set[string]
@@ -42,17 +43,17 @@ type proposal struct {
 	obstacleErr error
 }
 
-// newProposal proposes to write the changed objects and records of a plan.
-func newProposal(c *comparison, o Options, question string) proposal {
-	p := proposal{
-		conn:     c.conn,
-		planned:  c,
+// newPendingRun returns a run that will write the changed objects and records of a plan.
+func newPendingRun(base *basePlan, o Options, question string) pendingRun {
+	p := pendingRun{
+		setup:    base.setup,
+		base:     base,
 		isDryRun: o.DryRun,
-		toLock:   c.Plan.FindChangedManifests(),
-		hasWork:  hasWork(c.Plan) || (!o.Apply.NoWait && resumesWaiting(c.Plan)),
-		finder:   c.newFinder(),
+		toLock:   base.Plan.FindChangedManifests(),
+		hasWork:  hasWork(base.Plan) || (!o.Apply.NoWait && resumesWaiting(base.Plan)),
+		finder:   base.newFinder(),
 	}
-	if hasWrites(c.Plan) {
+	if hasWrites(base.Plan) {
 		p.question = question
 	}
 	if o.LockTimeout > 0 {
@@ -62,13 +63,13 @@ func newProposal(c *comparison, o Options, question string) proposal {
 }
 
 // Plan implements Run.
-func (p *proposal) Plan() *plan.Plan { return p.planned.Plan }
+func (p *pendingRun) Plan() *plan.Plan { return p.base.Plan }
 
 // IsForbidden implements Run.
-func (p *proposal) IsForbidden() bool { return p.forbiddenErr != nil }
+func (p *pendingRun) IsForbidden() bool { return p.forbiddenErr != nil }
 
 // Obstacle implements Run.
-func (p *proposal) Obstacle() error {
+func (p *pendingRun) Obstacle() error {
 	if p.forbiddenErr != nil {
 		return p.forbiddenErr
 	}
@@ -76,25 +77,25 @@ func (p *proposal) Obstacle() error {
 }
 
 // Question implements Run.
-func (p *proposal) Question() string {
+func (p *pendingRun) Question() string {
 	if !p.mayWrite() {
 		return ""
 	}
 	return p.question
 }
 
-func (p *proposal) mayWrite() bool { return p.Obstacle() == nil && !p.isDryRun }
+func (p *pendingRun) mayWrite() bool { return p.Obstacle() == nil && !p.isDryRun }
 
 // addWork makes the run lock a record, even if the plan doesn't change it.
-func (p *proposal) addWork(manifest string) {
+func (p *pendingRun) addWork(manifest string) {
 	p.toLock.Insert(manifest)
 	p.hasWork = true
 }
 
 // queueBehindRuns makes a run without changes take its turn. The run that is underway may change the objects that
 // look unchanged now.
-func (p *proposal) queueBehindRuns() {
-	for _, m := range p.planned.Plan.Manifests {
+func (p *pendingRun) queueBehindRuns() {
+	for _, m := range p.base.Plan.Manifests {
 		if m.Record != nil && m.Record.LastRun.Result == state.ResultRunning {
 			p.toLock.Insert(m.Name)
 		}
@@ -102,25 +103,25 @@ func (p *proposal) queueBehindRuns() {
 }
 
 // listToLock returns the manifests of toLock, sorted by name.
-func (p *proposal) listToLock() []plan.Manifest {
-	manifests := slice.Filter(p.planned.Plan.Manifests, func(m plan.Manifest) bool { return p.toLock.Has(m.Name) })
+func (p *pendingRun) listToLock() []plan.Manifest {
+	manifests := slice.Filter(p.base.Plan.Manifests, func(m plan.Manifest) bool { return p.toLock.Has(m.Name) })
 	slices.SortFunc(manifests, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return manifests
 }
 
 // review completes the first plan of a run. It checks the user's rights while it finds the effects.
-func (p *proposal) review(ctx context.Context) error {
-	awaitRights := askForRights(ctx, p.planned, p.listToLock())
+func (p *pendingRun) review(ctx context.Context) error {
+	awaitRights := askForRights(ctx, p.base, p.listToLock())
 	if err := p.findEffects(ctx); err != nil {
 		return err
 	}
-	p.forbiddenErr = checkRights(ctx, p.planned, awaitRights, p.isDryRun)
+	p.forbiddenErr = checkRights(ctx, p.base, awaitRights, p.isDryRun)
 	return nil
 }
 
 // findEffects adds the effects to the plan. It then sets the obstacle, since --fail-on may refuse an effect.
-func (p *proposal) findEffects(ctx context.Context) error {
-	current := p.planned.Plan
+func (p *pendingRun) findEffects(ctx context.Context) error {
+	current := p.base.Plan
 	if err := addEffects(ctx, p.finder, current, report.SelectObjects(current, report.Selection{})); err != nil {
 		return err
 	}

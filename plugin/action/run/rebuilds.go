@@ -8,11 +8,11 @@ import (
 )
 
 // planMaker plans built files. It is nil for a run that only builds.
-type planMaker func(*builtFiles) (*Planned, error)
+type planMaker func(*filesInput) (*FullPlan, error)
 
 // buildAndPlan loads and builds the files of a source, and plans them. It lists every reason to build again. Each
 // is a fact that a build needs, but that only a build or a plan shows. Most runs have none, and build once.
-func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildOptions, makePlan planMaker) (*Planned, error) {
+func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildOptions, makePlan planMaker) (*FullPlan, error) {
 	f, err := openFiles(ctx, loader, o, b)
 	if err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 		return nil, err
 	}
 	if makePlan == nil {
-		return &Planned{files: f}, nil
+		return &FullPlan{files: f}, nil
 	}
 	p, err := makePlan(f)
 	if err != nil {
@@ -41,7 +41,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 
 	// The last two reasons need a plan. Planning has changed the records and the objects, so all starts over, once.
 	// First, live workloads may name a release of Helm that another namespace stores.
-	b.homes, err = f.releases().FindHomes(ctx, p.Plan, o.Plan.AdoptApplied)
+	b.helmNamespaces, err = f.releases().FindStorageNamespaces(ctx, p.Plan, o.Plan.AdoptApplied)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 	if b.saved == nil && !o.Plan.OnlyAdopts { // a saved plan has its revisions
 		b.upgrades = f.releases().FindUnrenderedUpgrades(p.Plan)
 	}
-	if b.hasPlanned || len(b.homes)+len(b.upgrades) == 0 {
+	if b.hasPlanned || len(b.helmNamespaces)+len(b.upgrades) == 0 {
 		return p, nil
 	}
 	b.hasPlanned = true
@@ -62,7 +62,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 }
 
 // rebuildFor asks each reason once, and builds again after each that has changed the inputs of a build.
-func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Context) (bool, error)) error {
+func (f *filesInput) rebuildFor(ctx context.Context, reasons ...func(context.Context) (bool, error)) error {
 	for _, reason := range reasons {
 		hasChanged, err := reason(ctx)
 		if err != nil {
@@ -71,7 +71,7 @@ func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Con
 		if !hasChanged {
 			continue
 		}
-		if err := f.conn.loader.WithoutNotices(func() error { return f.build(ctx) }); err != nil {
+		if err := f.setup.loader.WithoutNotices(func() error { return f.build(ctx) }); err != nil {
 			return err
 		}
 	}
@@ -79,8 +79,8 @@ func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Con
 }
 
 // upgradeForImages reports whether --image has matched nothing. It marks the releases that may have the image.
-func (f *builtFiles) upgradeForImages(context.Context) (bool, error) {
-	unmatched := f.conn.loaded.ListUnmatchedImages(f.results)
+func (f *filesInput) upgradeForImages(context.Context) (bool, error) {
+	unmatched := f.setup.loaded.ListUnmatchedImages(f.results)
 	if len(unmatched) == 0 {
 		return false, nil
 	}

@@ -19,21 +19,21 @@ import (
 const takesFrozenObject = "the run takes an object from another manifest"
 
 // checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
-func (ws *workspace) checkFrozen(ctx context.Context) error {
+func (planIn *planInput) checkFrozen(ctx context.Context) error {
 	var selected []*state.Record
-	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
-		if !ws.findInput(name).Unselected {
-			selected = append(selected, ws.records[name])
+	for _, name := range slices.Sorted(maps.Keys(planIn.records)) {
+		if !planIn.findInput(name).Unselected {
+			selected = append(selected, planIn.records[name])
 		}
 	}
-	return ws.conn.refuseFrozen(ctx, selected)
+	return planIn.setup.refuseFrozen(ctx, selected)
 }
 
 // readFormerOwners returns the records outside a plan that lose an object to it.
-func (ws *workspace) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*state.Record, error) {
+func (planIn *planInput) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*state.Record, error) {
 	var owners []*state.Record
-	for _, in := range ws.inputs {
-		isTaken := func(o *plan.Object) bool { return ws.isMovedOut(in, o) }
+	for _, in := range planIn.manifests {
+		isTaken := func(o *plan.Object) bool { return planIn.isMovedOut(in, o) }
 		if in.Unselected && in.Record != nil && slices.ContainsFunc(p.Objects, isTaken) {
 			owners = append(owners, in.Record)
 		}
@@ -43,7 +43,7 @@ func (ws *workspace) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*sta
 			if slices.ContainsFunc(owners, func(rec *state.Record) bool { return rec.Address() == at }) {
 				continue
 			}
-			rec, err := ws.conn.store.Read(ctx, at)
+			rec, err := planIn.setup.store.Read(ctx, at)
 			if err != nil {
 				return nil, fmt.Errorf("%s: check whether manifest %s is locked: %w", o.Ref, at, err)
 			}
@@ -55,12 +55,12 @@ func (ws *workspace) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*sta
 
 // isMovedOut reports whether a write takes an object from another manifest of the files. An unchanged object that
 // both have in their files is only shared.
-func (ws *workspace) isMovedOut(former planner.Input, o *plan.Object) bool {
+func (planIn *planInput) isMovedOut(former planner.Input, o *plan.Object) bool {
 	if !o.Op.Writes() {
 		return false
 	}
 	theirs, _ := former.Record.Find(o.Ref)
-	own, _ := cmp.Or(ws.records[o.Manifest], &state.Record{}).Find(o.Ref)
+	own, _ := cmp.Or(planIn.records[o.Manifest], &state.Record{}).Find(o.Ref)
 	if theirs.ContentHash == "" || own.ContentHash != "" {
 		return false
 	}
@@ -69,7 +69,7 @@ func (ws *workspace) isMovedOut(former planner.Input, o *plan.Object) bool {
 }
 
 // refuseFrozen returns an error if a record has a mark. It names all manifests that have the first mark.
-func (conn *connection) refuseFrozen(ctx context.Context, written []*state.Record) error {
+func (setup *runSetup) refuseFrozen(ctx context.Context, written []*state.Record) error {
 	var first *state.Record
 	var locked []targeting.Target
 	for _, rec := range written {
@@ -78,7 +78,7 @@ func (conn *connection) refuseFrozen(ctx context.Context, written []*state.Recor
 		}
 		first = cmp.Or(first, rec)
 		if rec.Freeze.IsSame(first.Freeze) {
-			locked = append(locked, conn.lookup.Describe(ctx, rec.Address()))
+			locked = append(locked, setup.lookup.Describe(ctx, rec.Address()))
 		}
 	}
 	if first == nil {
@@ -106,10 +106,10 @@ func describeFreeze(rec *state.Record) string {
 	return fmt.Sprintf("manifest %s is %s", rec.Address(), rec.Freeze)
 }
 
-// checkHome refuses a second record for a manifest, and objects that a record in its namespace must not list.
-func (conn *connection) checkHome(ctx context.Context, inputs []planner.Input) error {
+// checkRecordNamespace refuses a second record for a manifest, and objects that a record in its namespace must not list.
+func (setup *runSetup) checkRecordNamespace(ctx context.Context, inputs []planner.Input) error {
 	for _, in := range inputs {
-		if in.Record == nil || in.Unselected || (in.Record.Exists && conn.store.Home == "") {
+		if in.Record == nil || in.Unselected || (in.Record.Exists && setup.store.RecordNamespace == "") {
 			continue
 		}
 		refs := slices.Clone(in.Hooks)
@@ -121,10 +121,10 @@ func (conn *connection) checkHome(ctx context.Context, inputs []planner.Input) e
 		for _, f := range in.Former {
 			refs = append(refs, f.Entry.Key.Ref())
 		}
-		if err := conn.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
+		if err := setup.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
 			return err
 		}
-		if err := conn.store.CheckInside(ctx, refs...); err != nil {
+		if err := setup.store.CheckInside(ctx, refs...); err != nil {
 			return fmt.Errorf("manifest %s: %w", in.Manifest, err)
 		}
 	}

@@ -21,9 +21,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
-// wayBack asks for the plan that returns objects to an earlier state. The command rollback, --atomic and a failed
-// exchange only differ in its values.
-type wayBack struct {
+// restorePlanner plans to return objects to an earlier state. The command rollback, --atomic and a failed exchange all
+// use it, with different fields.
+type restorePlanner struct {
 	destination rollback.Destination
 	// manifests have the name, the current record and the default namespace of each manifest.
 	manifests []planner.Input
@@ -35,77 +35,77 @@ type wayBack struct {
 	keepers []*secrethistory.Keeper
 }
 
-// restorePlan is the plan of a wayBack.
+// restorePlan is the plan of a restorePlanner.
 type restorePlan struct {
-	compared    *comparison
+	base        *basePlan
 	restoration *rollback.Restoration
 	// readErr is set if secret values have changed, and an object that may depend on them couldn't be read.
 	readErr error
 }
 
-// newWayBack begins the way back to the start of a run, with the rules of its plan.
-func (c *comparison) newWayBack() wayBack {
-	way := wayBack{rules: c.ws.rules, hasher: c.ws.newHasherForUndo(), policy: c.newRestoringPolicy()}
-	way.policy.Prune = true
-	return way
+// newRestorePlanner prepares a rollback to the start of a run, with the rules of its plan.
+func (base *basePlan) newRestorePlanner() restorePlanner {
+	restorer := restorePlanner{rules: base.planIn.rules, hasher: base.planIn.newHasherForUndo(), policy: base.newRestoringPolicy()}
+	restorer.policy.Prune = true
+	return restorer
 }
 
 // newHasherForUndo needs no key that the run itself could do without.
-func (ws *workspace) newHasherForUndo() mask.Hasher {
-	if len(ws.hasher.Key) == 0 {
-		return ws.hasher
+func (planIn *planInput) newHasherForUndo() mask.Hasher {
+	if len(planIn.hasher.Key) == 0 {
+		return planIn.hasher
 	}
-	return ws.newHasherForLive()
+	return planIn.newHasherForLive()
 }
 
-func (b *wayBack) addManifest(m plan.Manifest, current *state.Record) {
-	b.manifests = append(b.manifests, planner.Input{Manifest: m.Name, Record: current, DefaultNamespace: m.DefaultNamespace})
+func (restorer *restorePlanner) addManifest(m plan.Manifest, current *state.Record) {
+	restorer.manifests = append(restorer.manifests, planner.Input{Manifest: m.Name, Record: current, DefaultNamespace: m.DefaultNamespace})
 }
 
 // planToStart adds the changes that stay to start.
-func (b wayBack) planToStart(ctx context.Context, conn *connection, start *rollback.Start) (*restorePlan, error) {
+func (restorer restorePlanner) planToStart(ctx context.Context, setup *runSetup, start *rollback.Start) (*restorePlan, error) {
 	var recorded []state.Entry
-	for _, in := range b.manifests {
+	for _, in := range restorer.manifests {
 		recorded = append(recorded, in.Record.Entries...)
 	}
-	b.destination = start.NewDestination(recorded)
-	p, err := b.plan(ctx, conn)
+	restorer.destination = start.NewDestination(recorded)
+	p, err := restorer.plan(ctx, setup)
 	if err != nil {
 		return nil, err
 	}
-	start.Review(p.restoration, p.compared.Plan)
+	start.Review(p.restoration, p.base.Plan)
 	return p, nil
 }
 
 // plan compares the objects of the destination with the cluster.
-func (b wayBack) plan(ctx context.Context, conn *connection) (*restorePlan, error) {
-	ws := conn.newWorkspace(b.rules)
-	p, err := b.restoreObjects(ctx, ws)
+func (restorer restorePlanner) plan(ctx context.Context, setup *runSetup) (*restorePlan, error) {
+	planIn := setup.newPlanInput(restorer.rules)
+	p, err := restorer.restoreObjects(ctx, planIn)
 	if err != nil {
 		return nil, err
 	}
-	ws.hasher = p.restoration.Hasher(b.hasher.Hide)
-	ws.hasher.IsKeyLost = b.hasher.IsKeyLost
-	ws.hasher.Secrets = b.hasher.Secrets
-	p.compared, err = b.compare(ctx, ws, p.restoration)
+	planIn.hasher = p.restoration.Hasher(restorer.hasher.Hide)
+	planIn.hasher.IsKeyLost = restorer.hasher.IsKeyLost
+	planIn.hasher.Secrets = restorer.hasher.Secrets
+	p.base, err = restorer.compare(ctx, planIn, p.restoration)
 	if err != nil {
 		return nil, err
 	}
-	hasLeftObjects := p.restoration.LeaveUnwritable(p.compared.Plan)
+	hasLeftObjects := p.restoration.LeaveUnwritable(p.base.Plan)
 	if hasLeftObjects {
-		p.compared, err = b.compare(ctx, ws, p.restoration)
+		p.base, err = restorer.compare(ctx, planIn, p.restoration)
 		if err != nil {
 			return nil, err
 		}
 	}
-	p.compared.completePlan()
+	p.base.completePlan()
 	return p, nil
 }
 
 // restoreObjects finds the desired objects. If secret values have changed since the destination, that takes further reads.
-func (b wayBack) restoreObjects(ctx context.Context, ws *workspace) (*restorePlan, error) {
-	destination := b.destination
-	live, err := ws.conn.readLive(ctx, destination.ToRead())
+func (restorer restorePlanner) restoreObjects(ctx context.Context, planIn *planInput) (*restorePlan, error) {
+	destination := restorer.destination
+	live, err := planIn.setup.readLive(ctx, destination.ToRead())
 	if err != nil {
 		return nil, err
 	}
@@ -117,55 +117,55 @@ func (b wayBack) restoreObjects(ctx context.Context, ws *workspace) (*restorePla
 	if len(namespaces) == 0 {
 		return &restorePlan{restoration: restoration}, nil
 	}
-	followers, err := ws.conn.readLive(ctx, destination.ListFollowers())
+	followers, err := planIn.setup.readLive(ctx, destination.ListFollowers())
 	if err != nil {
 		return nil, err
 	}
 	maps.Copy(live, followers)
 	namespaces.Delete("")
 	destination.Earlier = map[string]mask.Originals{}
-	for _, keeper := range b.keepers {
-		readEarlierValues(ctx, keeper, namespaces, destination.Earlier, &ws.remarks)
+	for _, keeper := range restorer.keepers {
+		readEarlierValues(ctx, keeper, namespaces, destination.Earlier, &planIn.remarks)
 	}
 	return &restorePlan{restoration: destination.Restore(live), readErr: findFailedRead(live)}, nil
 }
 
-// compare makes the objects of a restoration the inputs of a workspace, and plans them.
-func (b wayBack) compare(ctx context.Context, ws *workspace, r *rollback.Restoration) (*comparison, error) {
-	ws.inputs = nil
+// compare makes the objects of a restoration the input of a plan, and plans them.
+func (restorer restorePlanner) compare(ctx context.Context, planIn *planInput, r *rollback.Restoration) (*basePlan, error) {
+	planIn.manifests = nil
 	hidden := r.MaskRules()
-	for _, in := range b.manifests {
+	for _, in := range restorer.manifests {
 		in.Objects = r.ListObjects(in.Manifest)
 		in.Kept = r.Kept
 		in.Refused = maps.Clone(r.Refused)
 		in.Hidden = hidden
 		in.JobEnds = r.JobEnds
-		ws.addInput(in, nil)
+		planIn.addInput(in, nil)
 	}
-	policy := b.policy
+	policy := restorer.policy
 	policy.Refresh = true
 	policy.Restores = true
-	policy.Replaceable = b.destination.ListReplaceable()
-	settings := ws.preparePlanner(policy)
+	policy.Replaceable = restorer.destination.ListReplaceable()
+	settings := planIn.preparePlanner(policy)
 	settings.CheckNeededSecrets = r.CheckNeededSecrets(func(ref object.Ref) rollback.Live {
-		return ws.conn.readSecret(ctx, ref)
+		return planIn.setup.readSecret(ctx, ref)
 	})
-	return ws.compare(ctx, settings, ws.inputs)
+	return planIn.compare(ctx, settings, planIn.manifests)
 }
 
 // findRemaining compares the objects of an applied plan with the cluster again. It returns those that still differ.
-func (c *comparison) findRemaining(ctx context.Context, held locks) ([]rollback.Lost, error) {
-	inputs := slices.Clone(c.ws.inputs)
+func (base *basePlan) findRemaining(ctx context.Context, held locks) ([]rollback.IrreversibleChange, error) {
+	inputs := slices.Clone(base.planIn.manifests)
 	for i, in := range inputs {
 		if session, isHeld := held[in.Manifest]; isHeld {
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
 	}
-	again, err := c.newComparer().Plan(ctx, inputs)
+	again, err := base.newComparer().Plan(ctx, inputs)
 	if err != nil {
 		return nil, fmt.Errorf("compare the objects with the cluster again: %w", err)
 	}
-	return rollback.ListRemaining(c.Plan, again.Plan), nil
+	return rollback.ListRemaining(base.Plan, again.Plan), nil
 }
 
 // findFailedRead returns an error if the request for a built-in object has failed. Without that object, a caBundle or
@@ -185,8 +185,8 @@ func isFailedRequest(err error) bool {
 	return errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err)
 }
 
-func (conn *connection) readSecret(ctx context.Context, ref object.Ref) rollback.Live {
-	body, err := conn.client.Lookup(ctx, "v1", ref.Kind, ref.Namespace, ref.Name)
+func (setup *runSetup) readSecret(ctx context.Context, ref object.Ref) rollback.Live {
+	body, err := setup.client.Lookup(ctx, "v1", ref.Kind, ref.Namespace, ref.Name)
 	if len(body) == 0 {
 		body = nil
 	}

@@ -20,8 +20,8 @@ import (
 type exchangeUndo struct {
 	writer  *writer
 	tx      *transaction
-	applied *comparison
-	// mu lets one exchange use the connection at a time.
+	applied *basePlan
+	// mu lets one exchange use the run's setup at a time.
 	mu sync.Mutex
 }
 
@@ -30,23 +30,23 @@ func (u *exchangeUndo) restore(ctx context.Context, written []*plan.Object) (los
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	c := u.applied
-	way := c.newWayBack()
-	way.policy.NoWait = true
+	restorer := c.newRestorePlanner()
+	restorer.policy.NoWait = true
 	for _, m := range c.Plan.Manifests {
 		if session, isHeld := u.tx.held[m.Name]; isHeld {
-			way.addManifest(m, m.Record.WithEntries(session.Entries()))
+			restorer.addManifest(m, m.Record.WithEntries(session.Entries()))
 		}
 	}
-	start := u.describeFailedRun(written, way.hasher).FindStart()
-	p, err := way.planToStart(ctx, c.conn, start)
+	start := u.describeFailedRun(written, restorer.hasher).FindStart()
+	p, err := restorer.planToStart(ctx, c.setup, start)
 	if err != nil {
 		return nil, err
 	}
-	if err := u.write(ctx, p.compared); err != nil {
+	if err := u.write(ctx, p.base); err != nil {
 		return nil, err
 	}
 	for _, l := range start.Lost {
-		isPlanned := slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Ref == l.Ref })
+		isPlanned := slices.ContainsFunc(p.base.Plan.Objects, func(o *plan.Object) bool { return o.Ref == l.Ref })
 		if !isPlanned {
 			return nil, errors.New(l.String())
 		}
@@ -55,7 +55,8 @@ func (u *exchangeUndo) restore(ctx context.Context, written []*plan.Object) (los
 	return lost, nil
 }
 
-// describeFailedRun has only the objects of the exchange. A taker that was missing is deleted again, even if a record had it.
+// describeFailedRun has only the objects of the exchange. A next holder that was missing is deleted again, even if a
+// record had it.
 func (u *exchangeUndo) describeFailedRun(written []*plan.Object, hasher mask.Hasher) rollback.FailedRun {
 	failed := rollback.FailedRun{
 		Plan:    &plan.Plan{Objects: written, Manifests: u.applied.Plan.Manifests},
@@ -74,25 +75,25 @@ func (u *exchangeUndo) describeFailedRun(written []*plan.Object, hasher mask.Has
 	return failed
 }
 
-func (u *exchangeUndo) write(ctx context.Context, c *comparison) error {
-	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
+func (u *exchangeUndo) write(ctx context.Context, base *basePlan) error {
+	graph, err := order.ForPlan(base.Plan.Objects, base.planIn.rules)
 	if err != nil {
 		return err
 	}
-	executor := u.writer.newUndoExecutor(u.tx, c)
+	executor := u.writer.newUndoExecutor(u.tx, base)
 	executor.Policy.NoWait = true
 	executor.Restore = nil
 	for name, session := range executor.Sessions {
 		executor.Sessions[name] = sharedSession{session}
 	}
-	outcome, err := executor.Run(ctx, c.Plan, graph)
+	outcome, err := executor.Run(ctx, base.Plan, graph)
 	if err != nil {
 		return err
 	}
 	if kept := listKept(outcome); outcome.Verdict == apply.VerdictDone && len(kept) > 0 {
 		return errors.New(kept[0].String())
 	}
-	return explainUndoFailure(c.Plan, outcome)
+	return explainUndoFailure(base.Plan, outcome)
 }
 
 // sharedSession leaves the last save to the run that owns the session.

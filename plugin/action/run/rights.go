@@ -16,17 +16,17 @@ import (
 )
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
-func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) func() ([]cluster.Right, error) {
-	needed := append(recordRights(toLock), objectRights(c.Plan.Objects)...)
-	return cluster.ReadAhead(func() ([]cluster.Right, error) { return c.conn.lookup.FindMissingRights(ctx, needed) })
+func askForRights(ctx context.Context, base *basePlan, toLock []plan.Manifest) func() ([]cluster.Permission, error) {
+	needed := append(recordRights(toLock), objectRights(base.Plan.Objects)...)
+	return cluster.ReadAhead(func() ([]cluster.Permission, error) { return base.setup.lookup.FindMissingRights(ctx, needed) })
 }
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
 // a dry run, or if the run itself may grant the rights.
-func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]cluster.Right, error), isDryRun bool) error {
+func checkRights(ctx context.Context, base *basePlan, awaitRights func() ([]cluster.Permission, error), isDryRun bool) error {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
-		c.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
+		base.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
 		return nil
 	}
 	if err != nil {
@@ -39,11 +39,11 @@ func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]clust
 	for _, right := range missing {
 		text += "\n  cannot " + right.String()
 	}
-	if slices.ContainsFunc(missing, func(right cluster.Right) bool { return right.Namespace == state.Namespace }) {
-		text += "\n" + state.HomeAdvice
+	if slices.ContainsFunc(missing, func(right cluster.Permission) bool { return right.Namespace == state.Namespace }) {
+		text += "\n" + state.RecordNamespaceAdvice
 	}
-	if isDryRun || mayGrantRights(ctx, c) {
-		c.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
+	if isDryRun || mayGrantRights(ctx, base) {
+		base.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)
@@ -51,8 +51,8 @@ func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]clust
 
 // mayGrantRights reports whether the user can write an object of the run that may add rights. Some
 // clusters make the creator of a Namespace its administrator.
-func mayGrantRights(ctx context.Context, c *comparison) bool {
-	granting := slice.Filter(c.Plan.Objects, func(o *plan.Object) bool {
+func mayGrantRights(ctx context.Context, base *basePlan) bool {
+	granting := slice.Filter(base.Plan.Objects, func(o *plan.Object) bool {
 		return o.Op.Writes() &&
 			!o.IsRemovedFromFiles() &&
 			(o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
@@ -61,19 +61,19 @@ func mayGrantRights(ctx context.Context, c *comparison) bool {
 	if i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := c.conn.lookup.FindMissingRights(ctx, objectRights(granting))
+	missing, err := base.setup.lookup.FindMissingRights(ctx, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 
 // recordRights lists the rights to lock and to write records.
-func recordRights(manifests []plan.Manifest) []cluster.Right {
-	var out []cluster.Right
-	var home state.Home
+func recordRights(manifests []plan.Manifest) []cluster.Permission {
+	var out []cluster.Permission
+	var recordNamespace state.RecordNamespace
 	add := func(verb, resource, name string) {
-		out = append(out, cluster.Right{
+		out = append(out, cluster.Permission{
 			Verb:      verb,
 			Resource:  schema.ParseGroupResource(resource),
-			Namespace: home.String(),
+			Namespace: recordNamespace.String(),
 			Name:      name,
 		})
 	}
@@ -81,7 +81,7 @@ func recordRights(manifests []plan.Manifest) []cluster.Right {
 		if m.Record == nil {
 			continue
 		}
-		home = m.Record.Home
+		recordNamespace = m.Record.RecordNamespace
 		add("create", "leases.coordination.k8s.io", "")
 		add("update", "configmaps", state.StateName(m.Record.Address().Name()))
 		if !m.Record.Exists {
@@ -93,7 +93,7 @@ func recordRights(manifests []plan.Manifest) []cluster.Right {
 }
 
 // objectRights lists the rights for the planned writes. It skips kinds that aren't served yet.
-func objectRights(objects []*plan.Object) []cluster.Right {
+func objectRights(objects []*plan.Object) []cluster.Permission {
 	applies := map[plan.Op][]string{
 		plan.OpCreate: {"create", "patch"}, plan.OpUpdate: {"patch"}, plan.OpAdopt: {"patch"},
 		plan.OpReplace: {"delete", "create", "patch"}, plan.OpDelete: {"delete"},
@@ -101,13 +101,13 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 	puts := map[plan.Op][]string{
 		plan.OpCreate: {"create"}, plan.OpUpdate: {"update"}, plan.OpReplace: {"delete", "create"}, plan.OpDelete: {"delete"},
 	}
-	var out []cluster.Right
+	var out []cluster.Permission
 	for _, o := range objects {
 		if !o.MappingKnown {
 			continue
 		}
 		verbs := applies[o.Op]
-		right := cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
+		right := cluster.Permission{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
 		if o.Mapping.SupportsOnlyPut() {
 			verbs = puts[o.Op]
 		}

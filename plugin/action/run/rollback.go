@@ -35,7 +35,7 @@ type RollbackOptions struct {
 
 // Rollback is a Run that returns manifests to revisions of their histories. It builds no files.
 type Rollback struct {
-	proposal
+	pendingRun
 	loader  *input.Loader
 	options Options
 	own     RollbackOptions
@@ -45,7 +45,7 @@ type Rollback struct {
 	// series is only set if several manifests return from a failed run. untouched are the named ones that it hasn't changed.
 	series    *rollback.Series
 	untouched []string
-	// current is the plan of the proposal, with its revisions.
+	// current is the plan of the pending run, with its revisions.
 	current *revisionPlan
 }
 
@@ -107,38 +107,38 @@ func (r Rollback) start(ctx context.Context) (*Rollback, error) {
 	return &r, r.review(ctx)
 }
 
-// plan reads the records, chooses the revisions, and proposes the way back to them.
+// plan reads the records, chooses the revisions, and plans the rollback.
 func (r *Rollback) plan(ctx context.Context) error {
-	ws, err := readRecordsToRollBack(ctx, r.loader, r.file, r.manifests, r.options)
+	planIn, err := readRecordsToRollBack(ctx, r.loader, r.file, r.manifests, r.options)
 	if err != nil {
 		return err
 	}
-	p, err := r.planManifests(ctx, ws)
+	p, err := r.planManifests(ctx, planIn)
 	if err != nil {
 		return err
 	}
 	r.current = p
-	p.compared.Plan.PrependFindings(ws.remarks)
-	p.restoration.Announce(p.compared.Plan, p.steps...)
-	order.CheckStages(p.compared.Plan, r.orderStages())
+	p.base.Plan.PrependFindings(planIn.remarks)
+	p.restoration.Announce(p.base.Plan, p.steps...)
+	order.CheckStages(p.base.Plan, r.orderStages())
 
-	r.proposal = newProposal(p.compared, r.options, "Roll back to "+p.describeDestination())
+	r.pendingRun = newPendingRun(p.base, r.options, "Roll back to "+p.describeDestination())
 	r.queueBehindRuns()
-	if err := p.restoration.Check(p.compared.Plan, r.own.KeepSecrets); err != nil {
+	if err := p.restoration.Check(p.base.Plan, r.own.KeepSecrets); err != nil {
 		r.refusalErr = host.Refuse("%w\nnothing was written", err)
 	}
 	return nil
 }
 
 // planAgain implements replanner.
-func (r *Rollback) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
-	shown, err := replaceProposal(ctx, &r.proposal, r.plan, changed)
+func (r *Rollback) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*pendingRun, error) {
+	shown, err := replaceProposal(ctx, &r.pendingRun, r.plan, changed)
 	if err != nil {
 		return nil, err
 	}
 	// An interrupted run may only have recorded the writes that the first plan showed.
 	wasShown := hasShownChanges(shown, r.Plan(), changed) || shown.CoversWrites(r.Plan())
-	return &r.proposal, w.acceptSecondPlan(ctx, &r.proposal, changed, wasShown)
+	return &r.pendingRun, w.acceptSecondPlan(ctx, &r.pendingRun, changed, wasShown)
 }
 
 // Execute implements Run.
@@ -159,22 +159,22 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if err == nil && r.mayWrite() {
 		w.result.KeptFields = r.current.restoration.ListKeptFields(r.Plan())
 	}
-	if r.conn.needsAdvice(ctx, err) {
-		w.result.Next = r.planned.suggestNext(outcome)
+	if r.setup.needsAdvice(ctx, err) {
+		w.result.Next = r.base.suggestNext(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
 			commands, notes := r.suggestRetry()
 			w.result.Next.Rollbacks = commands
 			w.result.Next.Notes = append(w.result.Next.Notes, notes...)
 		}
 	}
-	return w.completeResult(ctx, r.planned, err), err
+	return w.completeResult(ctx, r.base, err), err
 }
 
 // write has all steps of a rollback after its confirmation.
 func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	// Lock the records. If another run has changed one, lock plans again.
 	defer w.unlock(ctx)
-	if err := w.lock(ctx, &r.proposal, r.planAgain); err != nil {
+	if err := w.lock(ctx, &r.pendingRun, r.planAgain); err != nil {
 		return apply.Result{}, err
 	}
 	p := r.current
@@ -184,11 +184,11 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// Store the intent, write the objects, and compare them with the revision again.
-	if err := p.compared.ensureHashKey(ctx); err != nil {
+	if err := p.base.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	tx := w.begin(ctx, p.compared, p.describe)
-	findRemaining := sync.OnceValues(func() ([]rollback.Lost, error) { return p.compared.findRemaining(ctx, tx.held) })
+	tx := w.begin(ctx, p.base, p.describe)
+	findRemaining := sync.OnceValues(func() ([]rollback.IrreversibleChange, error) { return p.base.findRemaining(ctx, tx.held) })
 	compareAhead := func() { _, _ = findRemaining() } // prove gets the result
 	err := w.writeObjects(ctx, tx, schedule{stages: r.orderStages(), besideSave: compareAhead})
 	if err == nil {
@@ -204,21 +204,21 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.compared, tx.journal.Histories())
-	w.warnAboutUnready(ctx, p.compared, tx.outcome)
-	w.updateFormerOwners(ctx, p.compared, tx.outcome)
+	w.dropUnchangedSecrets(ctx, p.base, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.base, tx.outcome)
+	w.updateFormerOwners(ctx, p.base, tx.outcome)
 	if err == nil {
-		w.confirmUnchanged(ctx, p.compared, tx, p.describe)
+		w.confirmUnchanged(ctx, p.base, tx, p.describe)
 	}
 	return tx.outcome, err
 }
 
 // finishUnchangedRollback ends a rollback whose revision is live.
 func finishUnchangedRollback(ctx context.Context, w *writer, p *revisionPlan) error {
-	w.dropUnchangedSecrets(ctx, p.compared, nil)
-	if err := w.judgeUnchanged(p.compared.Plan); err != nil {
+	w.dropUnchangedSecrets(ctx, p.base, nil)
+	if err := w.judgeUnchanged(p.base.Plan); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.compared, &transaction{}, p.describe)
+	w.confirmUnchanged(ctx, p.base, &transaction{}, p.describe)
 	return nil
 }

@@ -28,42 +28,42 @@ type choice struct {
 
 // newChoice starts at the given revision, or else at the newest candidate.
 func newChoice(
-	ctx context.Context, ws *workspace, past *history.History, policy planner.Policy, own RollbackOptions,
+	ctx context.Context, planIn *planInput, past *history.History, policy planner.Policy, own RollbackOptions,
 ) (c *choice, err error) {
 	name := past.Manifest
 	c = &choice{past: past, policy: policy, own: own, older: []int{own.To}}
 	if own.To == 0 {
 		c.older, err = rollback.Timeline(past.Revisions).ListDestinations(past.HasRun)
 		if err != nil {
-			return nil, ws.conn.suggestHistory(name, host.Refuse("%w", err))
+			return nil, planIn.setup.suggestHistory(name, host.Refuse("%w", err))
 		}
 	}
 	if !policy.ChangeNamespace {
-		c.onlyNamespace, err = ws.conn.lookup.FindOnlyNamespace(ctx, ws.conn.targets[name], ws.records[name])
+		c.onlyNamespace, err = planIn.setup.lookup.FindOnlyNamespace(ctx, planIn.setup.targets[name], planIn.records[name])
 		if err != nil {
 			return nil, err
 		}
 	}
-	isFound, err := c.advance(ws)
+	isFound, err := c.advance(planIn)
 	if err != nil {
 		return nil, err
 	}
 	if !isFound {
 		err := host.Refuse("its record has two installations, and no such revision was applied to namespace %s", c.onlyNamespace)
-		return nil, ws.conn.suggestHistory(name, err)
+		return nil, planIn.setup.suggestHistory(name, err)
 	}
 	return c, nil
 }
 
 // advance moves to the next older candidate, if there is one.
-func (c *choice) advance(ws *workspace) (isFound bool, err error) {
+func (c *choice) advance(planIn *planInput) (isFound bool, err error) {
 	name := c.past.Manifest
 	for i, number := range c.older {
-		destination, err := rollback.FindRevision(c.past, number, ws.records[name])
+		destination, err := rollback.FindRevision(c.past, number, planIn.records[name])
 		if err != nil {
-			return false, ws.conn.suggestHistory(name, err)
+			return false, planIn.setup.suggestHistory(name, err)
 		}
-		destination.HashKey = ws.hasher.Key
+		destination.HashKey = planIn.hasher.Key
 		destination.RestoresSecrets = c.own.RestoreSecrets
 		destination.DeletesClaims = c.policy.PruneProtected
 		if c.onlyNamespace != "" {
@@ -81,25 +81,25 @@ func (c *choice) advance(ws *workspace) (isFound bool, err error) {
 }
 
 // skipLive moves to the newest candidate that isn't live, and returns its plan. If all are live, the choice stays.
-func (c *choice) skipLive(ctx context.Context, ws *workspace) (*revisionPlan, error) {
+func (c *choice) skipLive(ctx context.Context, planIn *planInput) (*revisionPlan, error) {
 	name := c.past.Manifest
 	var skipped plan.Findings
 	var newestLive *revisionPlan
 	tried := *c
 	for isFound := true; isFound; {
-		p, err := planSteps(ctx, ws, []rollback.Step{tried.step}, []rollback.Destination{tried.destination}, c.policy)
+		p, err := planSteps(ctx, planIn, []rollback.Step{tried.step}, []rollback.Destination{tried.destination}, c.policy)
 		if err != nil {
 			return nil, err
 		}
-		if !p.restoration.IsLive(p.compared.Plan) {
-			ws.remarks.Add(skipped...)
+		if !p.restoration.IsLive(p.base.Plan) {
+			planIn.remarks.Add(skipped...)
 			*c = tried
 			return p, nil
 		}
 		newestLive = cmp.Or(newestLive, p)
 		skipped.Add(plan.Caution(plan.TypeRollback,
 			"manifest %s: revision %d is skipped, because the live objects already match it", name, tried.step.To.Number).In(name))
-		isFound, err = tried.advance(ws)
+		isFound, err = tried.advance(planIn)
 		if err != nil {
 			return nil, err
 		}

@@ -51,115 +51,115 @@ func (p *revisionPlan) describeDestination() string {
 // readRecordsToRollBack reads the records, and the key for their hashes.
 func readRecordsToRollBack(
 	ctx context.Context, loader *input.Loader, file *input.Loaded, names []string, o Options,
-) (*workspace, error) {
-	ws, err := openWorkspace(ctx, loader, file, o)
+) (*planInput, error) {
+	planIn, err := openPlanInput(ctx, loader, file, o)
 	if err != nil {
 		return nil, err
 	}
-	ws.conn.readHashKeyAhead(ctx)
-	ws.conn.client.ReadSchemasAhead(ctx)
-	ws.conn.lookup.Reader.ListAhead(ctx)
+	planIn.setup.readHashKeyAhead(ctx)
+	planIn.setup.client.ReadSchemasAhead(ctx)
+	planIn.setup.lookup.Reader.ListAhead(ctx)
 	if file.Source.Environment == "" { // otherwise only the records tell the names of the histories
-		ws.conn.earlyHistories = ws.conn.store.WithEarlyHistories(ctx, names)
+		planIn.setup.earlyHistories = planIn.setup.store.WithEarlyHistories(ctx, names)
 	}
-	ws.conn.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
+	planIn.setup.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
 	for _, name := range names {
-		if err := addRecordToRollBack(ctx, ws, name, o.Plan.FieldManager); err != nil {
+		if err := addRecordToRollBack(ctx, planIn, name, o.Plan.FieldManager); err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
 	}
-	if err := checkOneEnvironment(ws.conn.targets); err != nil {
+	if err := checkOneEnvironment(planIn.setup.targets); err != nil {
 		return nil, err
 	}
-	ws.conn.loaded = file.Source.WithoutFiles()
+	planIn.setup.loaded = file.Source.WithoutFiles()
 
-	key, err := ws.awaitHashKey(ctx)
+	key, err := planIn.awaitHashKey(ctx)
 	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
 	if err != nil && !isUnavailable {
 		return nil, err
 	}
-	ws.hasher = state.NewHasher(key, err)
-	return ws, nil
+	planIn.hasher = state.NewHasher(key, err)
+	return planIn, nil
 }
 
-func addRecordToRollBack(ctx context.Context, ws *workspace, name, manager string) error {
-	err := ws.findTarget(ctx, ws.conn.lookup.NewRequest(targeting.Undo, name))
+func addRecordToRollBack(ctx context.Context, planIn *planInput, name, manager string) error {
+	err := planIn.findTarget(ctx, planIn.setup.lookup.NewRequest(targeting.Undo, name))
 	if host.IsRefused(ctx, err) {
-		return ws.conn.suggestHistory(name, err)
+		return planIn.setup.suggestHistory(name, err)
 	}
 	if err != nil {
 		return err
 	}
-	rec := ws.records[name]
-	if err := checkRecordToRollBack(ctx, ws, rec); err != nil {
+	rec := planIn.records[name]
+	if err := checkRecordToRollBack(ctx, planIn, rec); err != nil {
 		return err
 	}
-	ws.warnAboutDamage(rec)
+	planIn.warnAboutDamage(rec)
 	if rec.FieldManager != "" && rec.FieldManager != manager {
-		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+		planIn.remarks.Add(plan.Caution(plan.TypeRollback,
 			"the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
 			rec.Manifest, rec.FieldManager))
 	}
 	return nil
 }
 
-func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record) error {
-	if err := ws.conn.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+func checkRecordToRollBack(ctx context.Context, planIn *planInput, rec *state.Record) error {
+	if err := planIn.setup.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return err
 	}
 	if rec.Exists {
-		return ws.conn.lookup.CheckProject(ctx, rec)
+		return planIn.setup.lookup.CheckProject(ctx, rec)
 	}
 	if len(rec.Siblings) > 0 {
-		lines := append([]string{records.DescribeMissing(rec)}, ws.conn.lookup.DescribeStrays(rec)...)
+		lines := append([]string{records.DescribeMissing(rec)}, planIn.setup.lookup.DescribeStrays(rec)...)
 		return errors.New(strings.Join(lines, "\n"))
 	}
 	return fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests%s",
-		ws.conn.client.Context().Context, ws.conn.lookup.SuggestHelm(ctx, rec.Manifest))
+		planIn.setup.client.Context().Context, planIn.setup.lookup.SuggestHelm(ctx, rec.Manifest))
 }
 
 // suggestHistory ends an error with the command that lists the revisions.
-func (conn *connection) suggestHistory(manifest string, err error) error {
-	t, hasTarget := conn.targets[manifest]
+func (setup *runSetup) suggestHistory(manifest string, err error) error {
+	t, hasTarget := setup.targets[manifest]
 	command := t.Command("history")
 	if !hasTarget {
-		command = conn.lookup.NewRequest(targeting.Show, manifest).Describe(state.Header{}).ManifestCommand("history")
+		command = setup.lookup.NewRequest(targeting.Show, manifest).Describe(state.Header{}).ManifestCommand("history")
 	}
 	return fmt.Errorf("%w\nNext: %s", err, command)
 }
 
-// planSteps plans the way back to one revision of each manifest, with the rules and the settings of these revisions.
+// planSteps plans the rollback to one revision of each manifest, with the rules and the settings of these revisions.
 func planSteps(
 	ctx context.Context,
-	ws *workspace,
+	planIn *planInput,
 	steps []rollback.Step,
 	destinations []rollback.Destination,
 	policy planner.Policy,
 ) (*revisionPlan, error) {
 	var remarks plan.Findings
-	config := ws.rules.With(joinRules(steps, &remarks))
+	config := planIn.rules.With(joinRules(steps, &remarks))
 	policy.RecreateRuns = !slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.To.Settings.RecreateRuns })
-	way := wayBack{
+	restorer := restorePlanner{
 		destination: rollback.Join(destinations),
 		rules:       &config,
-		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: ws.hasher.IsKeyLost},
+		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: planIn.hasher.IsKeyLost},
 		policy:      policy,
 	}
 	for _, s := range steps {
-		rec := ws.records[s.Manifest]
+		rec := planIn.records[s.Manifest]
 		namespace := cmp.Or(s.To.Settings.DefaultNamespace, rec.DefaultNamespace)
-		way.manifests = append(way.manifests, planner.Input{Manifest: s.Manifest, Record: rec, DefaultNamespace: namespace})
-		way.keepers = append(way.keepers, &secrethistory.Keeper{Store: ws.openSecretHistory(s.Manifest)})
+		restorer.manifests = append(restorer.manifests, planner.Input{Manifest: s.Manifest, Record: rec, DefaultNamespace: namespace})
+		restorer.keepers = append(restorer.keepers, &secrethistory.Keeper{Store: planIn.openSecretHistory(s.Manifest)})
 	}
 
-	p, err := way.plan(ctx, ws.conn)
+	p, err := restorer.plan(ctx, planIn.setup)
 	if err != nil {
 		return nil, err
 	}
 	if p.readErr != nil {
 		return nil, p.readErr
 	}
-	p.compared.Plan.PrependFindings(remarks)
+	p.base.Plan.PrependFindings(remarks)
 	return &revisionPlan{restorePlan: p, steps: steps, destinations: destinations}, nil
 }
 
@@ -195,9 +195,9 @@ func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
 func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
 	to := p.steps[i].To
-	c := p.compared
-	it := c.newIntent(m)
-	it.Marks = history.Marks{Hasher: mask.Hasher{Key: c.ws.hasher.Key}} // the hashes of the revision may be guesses
+	base := p.base
+	it := base.newIntent(m)
+	it.Marks = history.Marks{Hasher: mask.Hasher{Key: base.planIn.hasher.Key}} // the hashes of the revision may be guesses
 	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, HasChanges: to.Uncommitted})
 	it.SetCharts(m.Record, to.Charts, to.Settings.Renderings)
 	it.Revision.RollbackFrom = p.steps[i].From.Number
@@ -212,13 +212,13 @@ func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	it.Revision.Settings.FileImages = to.Settings.FileImages
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
-	in := *c.ws.findInput(m.Name)
+	in := *base.planIn.findInput(m.Name)
 	in.Objects = nil
 	it.Record.CreatedNamespaces = listNamespacesToRecord(in, false)
-	if !c.Plan.Partial(m.Name) {
-		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, c.Plan)
+	if !base.Plan.Partial(m.Name) {
+		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, base.Plan)
 	}
-	if plan.CountHeld(c.Plan.Leftover) > 0 { // the next rollback then continues this one
+	if plan.CountHeld(base.Plan.Leftover) > 0 { // the next rollback then continues this one
 		it.Record.Result = state.ResultPartial
 	}
 	return it
@@ -235,10 +235,10 @@ func restoreDeleteHooks(to history.Revision, rec *state.Record, p *plan.Plan) []
 }
 
 // prove returns an error unless the live objects match the revision. It then records the run as failed.
-func (p *revisionPlan) prove(ctx context.Context, held locks, findRemaining func() ([]rollback.Lost, error)) error {
+func (p *revisionPlan) prove(ctx context.Context, held locks, findRemaining func() ([]rollback.IrreversibleChange, error)) error {
 	remaining, err := findRemaining()
 	if len(remaining) == 0 {
-		return errors.Join(err, plan.UncheckedError(p.compared.Plan.Leftover))
+		return errors.Join(err, plan.UncheckedError(p.base.Plan.Leftover))
 	}
 	failed := []error{fmt.Errorf("the cluster doesn't match %s", p.describeDestination())}
 	for _, l := range remaining {

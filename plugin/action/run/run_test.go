@@ -17,20 +17,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-func newPlanned(p *plan.Plan) *Planned {
-	compared := newComparison(p)
-	return &Planned{Plan: p, compared: compared, files: &builtFiles{conn: compared.conn, ws: compared.ws}}
+func newPlanned(p *plan.Plan) *FullPlan {
+	base := newBasePlan(p)
+	return &FullPlan{Plan: p, base: base, files: &filesInput{setup: base.setup, planIn: base.planIn}}
 }
 
-// newComparison returns a plan without files and without a cluster.
-func newComparison(p *plan.Plan) *comparison {
-	conn := &connection{
+// newBasePlan returns a plan without files and without a cluster.
+func newBasePlan(p *plan.Plan) *basePlan {
+	setup := &runSetup{
 		loader: &input.Loader{Host: host.Host{Clock: clock.RealClock{}}},
 		loaded: input.Source{}.WithoutFiles(),
 		lookup: &records.Lookup{},
 	}
-	ws := conn.newWorkspace(nil)
-	return &comparison{conn: conn, ws: ws, Plan: p}
+	planIn := setup.newPlanInput(nil)
+	return &basePlan{setup: setup, planIn: planIn, Plan: p}
 }
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has
@@ -65,7 +65,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			if c.destroys {
 				d := &Destroy{options: c.options}
-				d.propose(newComparison(&c.plan))
+				d.propose(newBasePlan(&c.plan))
 				require.NoError(t, d.review(t.Context()))
 				require.Equal(t, c.question, d.Question())
 				return

@@ -14,48 +14,48 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
-func (ws *workspace) openSecretHistory(manifest string) secrethistory.Store {
+func (planIn *planInput) openSecretHistory(manifest string) secrethistory.Store {
 	return secrethistory.Store{
-		Client: ws.conn.client,
-		Record: ws.records[manifest].Address(),
-		Hasher: mask.Hasher{Key: ws.hasher.Key},
-		Labels: ws.conn.findOwnLabels(ws.records[manifest]),
+		Client: planIn.setup.client,
+		Record: planIn.records[manifest].Address(),
+		Hasher: mask.Hasher{Key: planIn.hasher.Key},
+		Labels: planIn.setup.findOwnLabels(planIn.records[manifest]),
 	}
 }
 
 // newSecretKeepers returns a keeper for each selected manifest with a record.
-func (ws *workspace) newSecretKeepers() map[string]*secrethistory.Keeper {
+func (planIn *planInput) newSecretKeepers() map[string]*secrethistory.Keeper {
 	keepers := map[string]*secrethistory.Keeper{}
-	for _, in := range ws.inputs {
+	for _, in := range planIn.manifests {
 		if in.Record != nil && !in.Unselected {
 			keepers[in.Manifest] = &secrethistory.Keeper{
-				Store: ws.openSecretHistory(in.Manifest),
-				Clock: ws.conn.loader.Clock,
+				Store: planIn.openSecretHistory(in.Manifest),
+				Clock: planIn.setup.loader.Clock,
 			}
 		}
 	}
 	return keepers
 }
 
-func (conn *connection) newQuotaClient(keepers map[string]*secrethistory.Keeper) *secrethistory.QuotaClient {
+func (setup *runSetup) newQuotaClient(keepers map[string]*secrethistory.Keeper) *secrethistory.QuotaClient {
 	return &secrethistory.QuotaClient{
-		Client:  conn.client,
+		Client:  setup.client,
 		Keepers: slices.Collect(maps.Values(keepers)),
-		Clock:   conn.loader.Clock,
+		Clock:   setup.loader.Clock,
 	}
 }
 
 // dropUnchangedSecrets obeys --secret-history=false for the manifests whose history the run hasn't written.
-func (w *writer) dropUnchangedSecrets(ctx context.Context, c *comparison, written map[string]*history.Writer) {
-	if !c.conn.dropsSecrets {
+func (w *writer) dropUnchangedSecrets(ctx context.Context, base *basePlan, written map[string]*history.Writer) {
+	if !base.setup.dropsSecrets {
 		return
 	}
-	for _, m := range c.Plan.Manifests {
+	for _, m := range base.Plan.Manifests {
 		if m.Record == nil || !m.Record.Exists || written[m.Name] != nil {
 			continue
 		}
-		namespaces := secrethistory.ListNamespaces(m.Record, c.ws.readHistory(ctx, m.Record))
-		err := c.ws.openSecretHistory(m.Name).Delete(ctx, namespaces)
+		namespaces := secrethistory.ListNamespaces(m.Record, base.planIn.readHistory(ctx, m.Record))
+		err := base.planIn.openSecretHistory(m.Name).Delete(ctx, namespaces)
 		journal.NoteLeftSecrets(&w.result.Findings, m.Name, err)
 	}
 }

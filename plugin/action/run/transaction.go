@@ -15,7 +15,7 @@ import (
 // transaction is a plan while it is written under the locks of its records. The zero value belongs to a run that hasn't
 // begun to write.
 type transaction struct {
-	planned *comparison
+	base *basePlan
 	// records are those that the plan was made from.
 	records map[string]*state.Record
 	held    locks
@@ -31,35 +31,35 @@ type transaction struct {
 }
 
 // begin describes the run for each locked manifest, and opens its journal.
-func (w *writer) begin(ctx context.Context, c *comparison, describe describer) *transaction {
+func (w *writer) begin(ctx context.Context, base *basePlan, describe describer) *transaction {
 	tx := &transaction{
-		planned: c,
-		records: c.ws.records,
+		base:    base,
+		records: base.planIn.records,
 		held:    w.held,
 		remarks: &w.result.Findings,
-		keepers: c.ws.newSecretKeepers(),
+		keepers: base.planIn.newSecretKeepers(),
 	}
-	tx.client = c.conn.newQuotaClient(tx.keepers)
+	tx.client = base.setup.newQuotaClient(tx.keepers)
 	run := journal.Run{
-		Plan:         c.Plan,
-		Hasher:       c.ws.hasher,
-		Records:      tx.records,
-		Home:         c.conn.store.Home,
-		Sessions:     map[string]journal.Session{},
-		Keepers:      tx.keepers,
-		Cluster:      c.conn.client,
-		Username:     w.findUsername(ctx, c.conn.client),
-		MaxRevisions: w.options.MaxRevisions,
-		DropsSecrets: c.conn.dropsSecrets,
+		Plan:            base.Plan,
+		Hasher:          base.planIn.hasher,
+		Records:         tx.records,
+		RecordNamespace: base.setup.store.RecordNamespace,
+		Sessions:        map[string]journal.Session{},
+		Keepers:         tx.keepers,
+		Cluster:         base.setup.client,
+		Username:        w.findUsername(ctx, base.setup.client),
+		MaxRevisions:    w.options.MaxRevisions,
+		DropsSecrets:    base.setup.dropsSecrets,
 	}
-	locked := slice.Filter(c.Plan.Manifests, func(m plan.Manifest) bool { return w.held[m.Name] != nil })
+	locked := slice.Filter(base.Plan.Manifests, func(m plan.Manifest) bool { return w.held[m.Name] != nil })
 	movedIn := cluster.Map(locked, func(m plan.Manifest) journal.Import {
-		return c.findMovedIn(ctx, m.Name, w.held[m.Name].Record())
+		return base.findMovedIn(ctx, m.Name, w.held[m.Name].Record())
 	})
 	intents := map[string]*journal.Intent{}
 	for i, m := range locked {
 		it := describe(m)
-		it.Revision = w.signRevision(c, it.Revision, run.Username)
+		it.Revision = w.signRevision(base, it.Revision, run.Username)
 		it.MovedIn = movedIn[i]
 		intents[m.Name] = &it
 		run.Sessions[m.Name] = w.held[m.Name]

@@ -24,8 +24,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// connection is the cluster of a run, and the records that the run means there. Several plans may share it.
-type connection struct {
+// runSetup is the first stage of a run: the loaded tazuna.yaml, the client, and the record of each manifest. Several
+// plans may share it, such as those of an apply and of its rollback.
+type runSetup struct {
 	loader   *input.Loader
 	loaded   *input.Loaded
 	client   *cluster.Client
@@ -50,13 +51,14 @@ type connection struct {
 	hasLabels bool
 }
 
-// workspace collects the input of one plan: the records, the desired objects and their rules.
-type workspace struct {
-	conn    *connection
-	records map[string]*state.Record
-	inputs  []planner.Input
-	rules   *rules.Config
-	hasher  mask.Hasher
+// planInput is the second stage of a run. It adds what one plan compares: the records, the desired objects and their
+// rules.
+type planInput struct {
+	setup     *runSetup
+	records   map[string]*state.Record
+	manifests []planner.Input
+	rules     *rules.Config
+	hasher    mask.Hasher
 	// liveSecrets are guessed from Helm's releases. They are only masked in the output.
 	liveSecrets *mask.Secrets
 	// helmOnlySecrets are those of liveSecrets that neither the files nor the records have in plain text.
@@ -65,8 +67,8 @@ type workspace struct {
 	remarks plan.Findings
 }
 
-// openWorkspace connects to the cluster. The result has the built-in rules, and no records yet.
-func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Loaded, o Options) (*workspace, error) {
+// openPlanInput connects to the cluster. The result has the built-in rules, and no records yet.
+func openPlanInput(ctx context.Context, loader *input.Loader, loaded *input.Loaded, o Options) (*planInput, error) {
 	lookup, err := records.NewLookup(ctx, loader, loaded, o.Requests)
 	if err != nil {
 		return nil, err
@@ -77,7 +79,7 @@ func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Load
 		return nil, err
 	}
 	keepsSecrets := cmp.Or(o.SecretHistory, loaded.File.Tazuna.Spec.SecretHistory, new(true))
-	conn := &connection{
+	setup := &runSetup{
 		loader:       loader,
 		loaded:       loaded,
 		undo:         o.Undo,
@@ -88,101 +90,101 @@ func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Load
 		targets:      targets{},
 		dropsSecrets: !*keepsSecrets,
 	}
-	return conn.newWorkspace(&defaults), nil
+	return setup.newPlanInput(&defaults), nil
 }
 
-func (conn *connection) newWorkspace(config *rules.Config) *workspace {
-	return &workspace{conn: conn, records: map[string]*state.Record{}, rules: config}
+func (setup *runSetup) newPlanInput(config *rules.Config) *planInput {
+	return &planInput{setup: setup, records: map[string]*state.Record{}, rules: config}
 }
 
 // addInput adds a manifest with its record, and with the objects that outlive its releases. charts are the
 // releases that were rendered for it.
-func (ws *workspace) addInput(in planner.Input, charts []builder.Release) {
-	declared, _ := ws.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
+func (planIn *planInput) addInput(in planner.Input, charts []builder.Release) {
+	declared, _ := planIn.setup.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
 	in.WaitTimeout = declared.Timeout
 	if in.Record != nil {
-		ws.records[in.Manifest] = in.Record
+		planIn.records[in.Manifest] = in.Record
 		in.Implicit = findCreatedNamespaces(in.Record)
 		in.ChartDefinitions = releases.ListChartDefinitions(in, charts)
 	}
-	ws.inputs = append(ws.inputs, in)
+	planIn.manifests = append(planIn.manifests, in)
 }
 
 // findInput returns the input of a manifest, or an empty one.
-func (ws *workspace) findInput(manifest string) *planner.Input {
-	for i := range ws.inputs {
-		if ws.inputs[i].Manifest == manifest {
-			return &ws.inputs[i]
+func (planIn *planInput) findInput(manifest string) *planner.Input {
+	for i := range planIn.manifests {
+		if planIn.manifests[i].Manifest == manifest {
+			return &planIn.manifests[i]
 		}
 	}
 	return &planner.Input{}
 }
 
-func (ws *workspace) warnAboutDamage(rec *state.Record) {
+func (planIn *planInput) warnAboutDamage(rec *state.Record) {
 	for _, d := range rec.Damaged {
-		ws.remarks.Add(plan.Caution(plan.TypeRecord,
+		planIn.remarks.Add(plan.Caution(plan.TypeRecord,
 			"record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d).In(rec.Manifest))
 	}
 }
 
 // masker hides secret values in messages, including those that the rules in the files select.
-func (ws *workspace) masker(show bool) mask.Masker {
-	return ws.conn.loader.Masker(show).WithRules(rules.MaskRules(ws.rules))
+func (planIn *planInput) masker(show bool) mask.Masker {
+	return planIn.setup.loader.Masker(show).WithRules(rules.MaskRules(planIn.rules))
 }
 
-func (ws *workspace) hideLiveSecrets(secrets *mask.Secrets) {
-	ws.liveSecrets = ws.liveSecrets.With(secrets)
-	if ws.conn.loader.Hide != nil {
-		ws.conn.loader.Hide(secrets)
+func (planIn *planInput) hideLiveSecrets(secrets *mask.Secrets) {
+	planIn.liveSecrets = planIn.liveSecrets.With(secrets)
+	if planIn.setup.loader.Hide != nil {
+		planIn.setup.loader.Hide(secrets)
 	}
 }
 
-func (ws *workspace) hideReleaseSecrets(revisions ...storage.Release) {
-	ws.hideLiveSecrets(storage.FindSecrets(ws.conn.loader.Masker(false), revisions...))
+func (planIn *planInput) hideReleaseSecrets(revisions ...storage.Release) {
+	planIn.hideLiveSecrets(storage.FindSecrets(planIn.setup.loader.Masker(false), revisions...))
 }
 
 // findHelmOnlySecrets returns the value for the field helmOnlySecrets.
-func (ws *workspace) findHelmOnlySecrets() *mask.Secrets {
-	if ws.liveSecrets == nil {
+func (planIn *planInput) findHelmOnlySecrets() *mask.Secrets {
+	if planIn.liveSecrets == nil {
 		return nil
 	}
 	var bodies []map[string]any
-	for _, in := range ws.inputs {
+	for _, in := range planIn.manifests {
 		for _, o := range in.Objects {
 			bodies = append(bodies, o.Body)
 		}
 	}
-	for _, rec := range ws.records {
+	for _, rec := range planIn.records {
 		for _, e := range slice.Filter(rec.Entries, state.Entry.HasBody) {
 			bodies = append(bodies, e.LastApplied())
 		}
 	}
-	return ws.hasher.DropRecorded(ws.liveSecrets, bodies)
+	return planIn.hasher.DropRecorded(planIn.liveSecrets, bodies)
 }
 
 // newHasherForLive returns the hasher for objects from before the run. It also hides the values that only they have.
-func (ws *workspace) newHasherForLive() mask.Hasher {
-	hasher := ws.hasher
-	hasher.Secrets = hasher.Secrets.With(ws.helmOnlySecrets)
+func (planIn *planInput) newHasherForLive() mask.Hasher {
+	hasher := planIn.hasher
+	hasher.Secrets = hasher.Secrets.With(planIn.helmOnlySecrets)
 	return hasher
 }
 
 // newReleases returns the releases of built manifests.
-func (ws *workspace) newReleases(results []builder.Result) releases.Set {
+func (planIn *planInput) newReleases(results []builder.Result) releases.Set {
 	return releases.Set{
-		Client:   ws.conn.client,
-		Commands: ws.conn.lookup.Commands(),
+		Client:   planIn.setup.client,
+		Commands: planIn.setup.lookup.Commands(),
 		Results:  results,
-		Records:  ws.records,
-		Selected: ws.conn.loaded.Selected,
-		Hasher:   ws.hasher,
-		Remarks:  &ws.remarks,
-		Hide:     ws.hideReleaseSecrets,
+		Records:  planIn.records,
+		Selected: planIn.setup.loaded.Selected,
+		Hasher:   planIn.hasher,
+		Remarks:  &planIn.remarks,
+		Hide:     planIn.hideReleaseSecrets,
 	}
 }
 
-func (conn *connection) readLive(ctx context.Context, entries []state.Entry) (map[object.Ref]rollback.Live, error) {
-	all, err := inventory.Live(ctx, conn.client, entries)
+func (setup *runSetup) readLive(ctx context.Context, entries []state.Entry) (map[object.Ref]rollback.Live, error) {
+	all, err := inventory.Live(ctx, setup.client, entries)
 	out := map[object.Ref]rollback.Live{}
 	for key, found := range all {
 		live := rollback.Live{Err: found.Err}
@@ -195,8 +197,8 @@ func (conn *connection) readLive(ctx context.Context, entries []state.Entry) (ma
 }
 
 // readHistory returns the revisions of a record. It has none if they can't be read, because they only serve an advice.
-func (ws *workspace) readHistory(ctx context.Context, rec *state.Record) *history.History {
-	past, err := history.Read(ctx, ws.conn.store, rec, ws.hasher)
+func (planIn *planInput) readHistory(ctx context.Context, rec *state.Record) *history.History {
+	past, err := history.Read(ctx, planIn.setup.store, rec, planIn.hasher)
 	if err != nil {
 		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
 		return &history.History{}

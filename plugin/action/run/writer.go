@@ -65,8 +65,8 @@ func (w *writer) writeObjects(ctx context.Context, tx *transaction, s schedule) 
 }
 
 func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (apply.Result, error) {
-	c := tx.planned
-	graph, err := order.ForPlan(c.Plan.Objects, c.ws.rules)
+	base := tx.base
+	graph, err := order.ForPlan(base.Plan.Objects, base.planIn.rules)
 	if err != nil {
 		return apply.Result{}, err
 	}
@@ -74,7 +74,7 @@ func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (
 	if err != nil {
 		return apply.Result{}, err
 	}
-	executor := w.newExecutor(tx, c)
+	executor := w.newExecutor(tx, base)
 	executor.Announces = true
 	executor.Gates = s.gates
 	executor.WaitAdvice = s.waitAdvice
@@ -84,55 +84,55 @@ func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (
 	findDifferences, stopFinding := w.newDifferenceFinder(tx)
 	defer stopFinding()
 	executor.FindDifferences = findDifferences
-	before := w.podsWithLogs(ctx, c)
-	ctx, span := trace.Start(ctx, "tazuna.ApplyToCluster", trace.Attribute{Key: "objects", Value: len(c.Plan.Objects)})
-	outcome, err := w.runExecutor(ctx, executor, c, graph)
+	before := w.podsWithLogs(ctx, base)
+	ctx, span := trace.Start(ctx, "tazuna.ApplyToCluster", trace.Attribute{Key: "objects", Value: len(base.Plan.Objects)})
+	outcome, err := w.runExecutor(ctx, executor, base, graph)
 	span.End(err)
 	if err == nil || len(outcome.Unsaved) > 0 {
-		w.observer.Ended(Phase{Plan: c.Plan, Counts: outcome.Counts, Logs: w.readLogs(ctx, c, before)})
+		w.observer.Ended(Phase{Plan: base.Plan, Counts: outcome.Counts, Logs: w.readLogs(ctx, base, before)})
 	}
 	return outcome, err
 }
 
 // newExecutor returns an executor that writes a plan into the records of a transaction.
-func (w *writer) newExecutor(tx *transaction, c *comparison) *apply.Executor {
+func (w *writer) newExecutor(tx *transaction, base *basePlan) *apply.Executor {
 	policy := w.options.Apply
-	policy.WaitRules = c.ws.rules.WaitRules
+	policy.WaitRules = base.planIn.rules.WaitRules
 	return &apply.Executor{
 		Client:      tx.client,
 		Sessions:    tx.held.sessions(),
 		Policy:      policy,
 		Concurrency: w.options.Requests,
-		Window:      c.conn.client.Limiter().Window,
-		Clock:       c.conn.loader.Clock,
-		Logs:        c.conn.client,
-		Replan:      c.replan,
-		Restore:     (&exchangeUndo{writer: w, tx: tx, applied: c}).restore,
-		Holders:     c.ws.listOutsideHolders,
-		Hasher:      c.ws.hasher,
-		Proof:       c.result.Proof,
-		Masker:      new(c.ws.masker(w.options.ShowSecrets)),
-		Admitted:    c.result.Admitted,
-		FindUsers:   deletion.Recheck(c.conn.client, c.Plan, c.result.Planner.Policy.Policy, c.conn.loader.Clock.Now),
+		Window:      base.setup.client.Limiter().Window,
+		Clock:       base.setup.loader.Clock,
+		Logs:        base.setup.client,
+		Replan:      base.replan,
+		Restore:     (&exchangeUndo{writer: w, tx: tx, applied: base}).restore,
+		Holders:     base.planIn.listOutsideHolders,
+		Hasher:      base.planIn.hasher,
+		Proof:       base.result.Proof,
+		Masker:      new(base.planIn.masker(w.options.ShowSecrets)),
+		Admitted:    base.result.Admitted,
+		FindUsers:   deletion.Recheck(base.setup.client, base.Plan, base.result.Planner.Policy.Policy, base.setup.loader.Clock.Now),
 		Metadata:    state.Metadata{GitCommitHash: tx.commit},
 	}
 }
 
 // newUndoExecutor is newExecutor for a plan that returns to the start of the run.
-func (w *writer) newUndoExecutor(tx *transaction, c *comparison) *apply.Executor {
-	executor := w.newExecutor(tx, c)
-	executor.Policy = c.conn.undo.Apply
-	executor.Policy.WaitRules = c.ws.rules.WaitRules
+func (w *writer) newUndoExecutor(tx *transaction, base *basePlan) *apply.Executor {
+	executor := w.newExecutor(tx, base)
+	executor.Policy = base.setup.undo.Apply
+	executor.Policy.WaitRules = base.planIn.rules.WaitRules
 	executor.IsUndo = true
 	return executor
 }
 
 // runExecutor runs an executor and reports its progress.
 func (w *writer) runExecutor(
-	ctx context.Context, executor *apply.Executor, c *comparison, graph order.Graph,
+	ctx context.Context, executor *apply.Executor, base *basePlan, graph order.Graph,
 ) (apply.Result, error) {
-	p := c.Plan
-	executor.Reloads = w.findReloads(ctx, c)
+	p := base.Plan
+	executor.Reloads = w.findReloads(ctx, base)
 	receive, end, err := w.observer.Begin(executor.IsUndo)
 	if err != nil {
 		return apply.Result{}, err
@@ -151,8 +151,8 @@ func (w *writer) runExecutor(
 
 // findReloads returns the workloads that may restart. In an undo, those that the failed run has broken still count
 // as ready before the run.
-func (w *writer) findReloads(ctx context.Context, c *comparison) []plan.Reload {
-	reloads, err := c.newFinder().FindReloads(ctx, c.Plan)
+func (w *writer) findReloads(ctx context.Context, base *basePlan) []plan.Reload {
+	reloads, err := base.newFinder().FindReloads(ctx, base.Plan)
 	if err != nil {
 		w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "not checked: the workloads that a reloader restarts: %v", err))
 	}
@@ -191,17 +191,17 @@ func (w *writer) judgeUnchanged(p *plan.Plan) error {
 func (w *writer) hasRunToEnd(ctx context.Context) bool { return w.ended != nil && ctx.Err() == nil }
 
 // completeResult returns the Result of a run that has ended with err, which may be nil.
-func (w *writer) completeResult(ctx context.Context, c *comparison, err error) *Result {
-	w.result.Plan = c.Plan
+func (w *writer) completeResult(ctx context.Context, base *basePlan, err error) *Result {
+	w.result.Plan = base.Plan
 	w.result.HasFailedObjects = w.hasRunToEnd(ctx) && w.ended.Verdict != apply.VerdictDone
-	w.result.LastEvents = listLastEvents(ctx, c, w.ended, err)
+	w.result.LastEvents = listLastEvents(ctx, base, w.ended, err)
 	return w.result
 }
 
 // listLastEvents returns the last events with the verdict of the whole run. ended and err may be nil.
-func listLastEvents(ctx context.Context, c *comparison, ended *apply.Event, err error) []apply.Event {
-	now := c.conn.loader.Clock.Now()
-	events := apply.EventsWithoutWrites(c.Plan, now)
+func listLastEvents(ctx context.Context, base *basePlan, ended *apply.Event, err error) []apply.Event {
+	now := base.setup.loader.Clock.Now()
+	events := apply.EventsWithoutWrites(base.Plan, now)
 	if ended != nil {
 		events = []apply.Event{*ended}
 	}

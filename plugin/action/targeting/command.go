@@ -15,8 +15,8 @@ type Invocation struct {
 	Commands shell.Builder
 	// isOfHelm adds --from helm.
 	isOfHelm bool
-	// NamesHome is set if the default namespace of records needs its flag too.
-	NamesHome bool
+	// NamesRecordNamespace is set if the default namespace of records needs its flag too.
+	NamesRecordNamespace bool
 	// File is a value of -f, or "". ReplacesDefaultFile is set if a command without it would read ./tazuna.yaml.
 	File                string
 	ReplacesDefaultFile bool
@@ -38,8 +38,8 @@ func (t Target) Command(verb string, arguments ...string) string {
 	if t.invocation.isOfHelm {
 		command = append(command, "--from", "helm")
 	}
-	if t.Home != "" || t.invocation.NamesHome {
-		command = append(command, "--record-namespace", t.Home.String())
+	if t.RecordNamespace != "" || t.invocation.NamesRecordNamespace {
+		command = append(command, "--record-namespace", t.RecordNamespace.String())
 	}
 	return t.invocation.Commands.Plugin(command...)
 }
@@ -62,9 +62,9 @@ func (t Target) ManifestCommand(verb string) string {
 }
 
 // MoveCommand returns the command that moves the record to another namespace of records.
-func (t Target) MoveCommand(to state.Home) string {
-	t.selector = cmp.Or(t.Home, to).String()
-	t.Home = to
+func (t Target) MoveCommand(to state.RecordNamespace) string {
+	t.selector = cmp.Or(t.RecordNamespace, to).String()
+	t.RecordNamespace = to
 	return t.Command("state rename", t.Name)
 }
 

@@ -56,7 +56,7 @@ func parseRollback(command []string, contextNamespace string) Request {
 }
 
 func TestPrintedCommandRepeatsTheConnection(t *testing.T) {
-	q := Request{Manifest: "api", Home: "team", Context: "here"}
+	q := Request{Manifest: "api", RecordNamespace: "team", Context: "here"}
 	q.File = &config.File{Declared: []config.Environment{{Name: "live", Context: "there"}}}
 	q.Invocation = Invocation{File: "other.yaml", Commands: shell.Builder{
 		Program: "kubectl tazuna", Flags: []shell.Flag{{Name: "token", Value: shell.TokenVariable}},

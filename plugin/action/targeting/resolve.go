@@ -11,12 +11,13 @@ import (
 )
 
 // Resolve returns the targets of a request. records are those of the manifest, sorted by environment. Those
-// outside the request's Home are never a target, but they count as candidates. Only Show may get no target or several.
+// outside the request's RecordNamespace are never a target, but they count as candidates. Only Show may get no target
+// or several.
 func Resolve(q Request, records []state.Header) ([]Target, error) {
 	if err := q.checkEmptyNames(records); err != nil {
 		return nil, err
 	}
-	local := filter(records, func(h state.Header) bool { return h.Home == q.Home })
+	local := filter(records, func(h state.Header) bool { return h.RecordNamespace == q.RecordNamespace })
 	installations := filter(local, q.isInstallation)
 
 	var chosen state.Header
@@ -80,7 +81,7 @@ func (q Request) findByEnvironment(records []state.Header, environment string) (
 	if i >= 0 {
 		return records[i], true
 	}
-	return state.Header{Address: state.Address{Manifest: q.Manifest, Qualifier: environment, Home: q.Home}}, false
+	return state.Header{Address: state.Address{Manifest: q.Manifest, Qualifier: environment, RecordNamespace: q.RecordNamespace}}, false
 }
 
 // chooseByQualifier reads the qualifier as an environment, or else as the namespace of an installation.
@@ -120,7 +121,7 @@ func (q Request) chooseEnvironment(records []state.Header) (state.Header, error)
 	case len(records) == 0:
 		h, _ := q.findByEnvironment(nil, "")
 		return h, nil
-	case len(records) == 1 && records[0].Home == q.Home:
+	case len(records) == 1 && records[0].RecordNamespace == q.RecordNamespace:
 		return records[0], nil
 	}
 	return state.Header{}, q.listEnvironments(records)

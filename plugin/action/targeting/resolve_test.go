@@ -53,7 +53,7 @@ func TestResolve(t *testing.T) {
 	second := newFurther("staging", "staging", "monitoring")
 	live := newEnvironment("live", "live")
 	team := newEnvironment("team", "team")
-	team.Home = "team"
+	team.RecordNamespace = "team"
 	one := records{first}
 	two := records{first, second}
 	follows := &Built{FollowsNamespace: true}

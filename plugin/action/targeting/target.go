@@ -39,9 +39,9 @@ type Request struct {
 	// Context and ContextNamespace are those of the kubeconfig. HasContextNamespace is false if it names no namespace.
 	Context, ContextNamespace string
 	HasContextNamespace       bool
-	// Home is the namespace in which the command keeps its records.
-	Home state.Home
-	File *config.File
+	// RecordNamespace is the namespace in which the command keeps its records.
+	RecordNamespace state.RecordNamespace
+	File            *config.File
 	// Built is nil unless the manifest was built.
 	Built *Built
 	// Former is a record of another name or environment whose objects the files build. It replaces a new record.
@@ -67,8 +67,8 @@ type Target struct {
 	Manifest string
 	// Qualifier is that of the record: see state.Address.
 	Qualifier string
-	// Home is the namespace of the record.
-	Home state.Home
+	// RecordNamespace is the namespace of the record.
+	RecordNamespace state.RecordNamespace
 	// Namespace is the namespace for objects whose manifest has none. FormerNamespace is the recorded one, if
 	// the user has chosen another.
 	Namespace, FormerNamespace string
@@ -99,17 +99,17 @@ func (t Target) IsFurtherInstallation() bool { return t.IsInstallation && t.Qual
 // are the known records of its manifest.
 func (q Request) Describe(h state.Header, records ...state.Header) Target {
 	t := Target{
-		Context:        q.Context,
-		Manifest:       q.Manifest,
-		Qualifier:      h.Qualifier,
-		Home:           q.Home,
-		TypedNamespace: q.Namespace,
-		IsInstallation: q.isInstallation(h),
-		HasNewFlag:     q.hasNewFlag(h),
-		ContextErr:     q.checkContext(h),
-		Record:         h.Address,
-		Name:           q.chooseName(h),
-		invocation:     q.chooseInvocation(h),
+		Context:         q.Context,
+		Manifest:        q.Manifest,
+		Qualifier:       h.Qualifier,
+		RecordNamespace: q.RecordNamespace,
+		TypedNamespace:  q.Namespace,
+		IsInstallation:  q.isInstallation(h),
+		HasNewFlag:      q.hasNewFlag(h),
+		ContextErr:      q.checkContext(h),
+		Record:          h.Address,
+		Name:            q.chooseName(h),
+		invocation:      q.chooseInvocation(h),
 	}
 	t.HasOthers = slices.ContainsFunc(records, func(other state.Header) bool {
 		return q.isInstallation(other) && other.Qualifier != h.Qualifier

@@ -58,19 +58,19 @@ func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
 
 // validate checks the flags that select the controller.
 func (o *askOptions) validate() error {
-	_, err := o.parseWay()
+	_, err := o.parseMethod()
 	return err
 }
 
-func (o *askOptions) parseWay() (remote.Way, error) {
-	way, err := remote.ParseWay(o.via)
+func (o *askOptions) parseMethod() (remote.Method, error) {
+	method, err := remote.ParseMethod(o.via)
 	if err != nil {
 		return "", fmt.Errorf("--via: %w", err)
 	}
-	if o.socket != "" && way != "" && way != remote.Socket {
-		return "", fmt.Errorf("--socket can't be used with --via %s", way)
+	if o.socket != "" && method != "" && method != remote.Socket {
+		return "", fmt.Errorf("--socket can't be used with --via %s", method)
 	}
-	return way, nil
+	return method, nil
 }
 
 // given reports whether a flag selects the controller.
@@ -159,7 +159,7 @@ func (o *askOptions) resolve(ctx context.Context, env *cli.Env, text string) (st
 
 // transport finds a reachable controller.
 func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transport, error) {
-	way, err := o.parseWay()
+	method, err := o.parseMethod()
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +182,7 @@ func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transpo
 		Masker:          env.Masker(false),
 		Commands:        env.Commands(),
 		Socket:          func(ctx context.Context) (string, error) { return socketPath(ctx, env) },
-	}.Find(ctx, way)
+	}.Find(ctx, method)
 }
 
 // socketPath returns the socket of this cluster's controller on this machine.

@@ -123,11 +123,11 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf(`another "packages dev" runs the instance %s: stop it, or choose another --instance`,
 			o.instance)
 	}
-	return o.runGuest(ctx, env, client, loader, sockets.Path(o.instance.String()))
+	return o.runInstance(ctx, env, client, loader, sockets.Path(o.instance.String()))
 }
 
-// runGuest runs the instance until the user stops it.
-func (o *devOptions) runGuest(ctx context.Context, env *cli.Env, client *cluster.Client, loader hook.Loader, socket string) (err error) {
+// runInstance runs the instance until the user stops it.
+func (o *devOptions) runInstance(ctx context.Context, env *cli.Env, client *cluster.Client, loader hook.Loader, socket string) (err error) {
 	dir, err := os.MkdirTemp("", "tazuna-dev-")
 	if err != nil {
 		return err
@@ -137,7 +137,7 @@ func (o *devOptions) runGuest(ctx context.Context, env *cli.Env, client *cluster
 	limits := newLimitOptions()
 	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.",
 		o.sources, o.instance, client.Context().Context)
-	return serve.RunGuest(ctx, serve.Options{
+	return serve.RunDevRuntime(ctx, serve.Options{
 		Client:       client,
 		Dir:          dir,
 		Namespaces:   []string{o.instance.Namespace},
@@ -153,7 +153,7 @@ func (o *devOptions) runGuest(ctx context.Context, env *cli.Env, client *cluster
 			Limits:       loader.Limits,
 			FailsOnPanic: true,
 		},
-	}, env.Warn, func(g *serve.Guest) error {
+	}, env.Warn, func(g *serve.DevRuntime) error {
 		session := &devSession{devOptions: o, env: env, cluster: client, guest: g}
 		return session.run(ctx)
 	})

@@ -37,7 +37,7 @@ type devSession struct {
 	*devOptions
 	env     *cli.Env
 	cluster *cluster.Client
-	guest   *serve.Guest
+	guest   *serve.DevRuntime
 	runtime debug.Client
 	claims  *objects.ClaimFinder
 

@@ -5,7 +5,7 @@
 //
 //	package files:  flags → source.Opener → packages below plugin/packages → report → printers
 //	controller:     flags → remote.Finder → debug.Client → report → printers
-//	dev:            saves → gobuild → lint → serve.Guest → verdict.Observer → devScreen or devLog
+//	dev:            saves → gobuild → lint → serve.DevRuntime → verdict.Observer → devScreen or devLog
 //
 // # Invariants
 //

@@ -115,7 +115,7 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 			to = rec.Address()
 		}
 		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:",
-			at.Qualifier, at.Manifest, at.Home, state.StateName(to.Name()))
+			at.Qualifier, at.Manifest, at.RecordNamespace, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
 		question := "Move the record with " + wording.Count(len(rec.Entries), "object")
 		if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {

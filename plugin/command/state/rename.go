@@ -125,10 +125,10 @@ func (o Selection) move(ctx context.Context, env *cli.Env, name string, yes bool
 	}
 	if slices.ContainsFunc(next.Entries, func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }) {
 		return host.Refuse("manifest %s already has a record with other objects in namespace %s",
-			next.Address(), next.Home)
+			next.Address(), next.RecordNamespace)
 	}
 	question := fmt.Sprintf("Move the record of manifest %s from namespace %s to %s",
-		old.Address(), old.Home, next.Home)
+		old.Address(), old.RecordNamespace, next.RecordNamespace)
 	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}

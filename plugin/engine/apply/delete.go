@@ -187,7 +187,7 @@ func (a attempt) deleteOrphans() error {
 
 func (a attempt) propagation() metav1.DeletionPropagation {
 	h := a.planned.Handover
-	if h.StopsFirst() && !h.IsGiver { // the workload then stays until its Pods are gone, also after a kill
+	if h.StopsFirst() && !h.IsCurrentHolder { // the workload then stays until its Pods are gone, also after a kill
 		return metav1.DeletePropagationForeground
 	}
 	if p := a.planned.Strategy.Propagation; p != "" {
@@ -251,7 +251,7 @@ func (r *run) handleDeleted(n *node) {
 	}
 	n.written = true
 	n.ready = true
-	if n.exchange == nil { // a giver stays in the record while it may be restored
+	if n.exchange == nil { // a current holder stays in the record while it may be restored
 		r.removeEntry(n)
 	}
 	r.recordFinishedJob(n)

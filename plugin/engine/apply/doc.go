@@ -41,9 +41,9 @@
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen. A workload that stops before its successor only needs that nothing
 //     has failed so far, and that the successor passes a dry run.
-//   - The giver of an exclusive value is written or deleted directly before its taker, or when the taker reports the
-//     collision. If the taker fails, [Executor.Restore] returns the giver, also while the run stops. The giver stays in
-//     its record until then (exchange.go).
+//   - The current holder of an exclusive value is written or deleted directly before its next holder, or when the
+//     next holder reports the collision. If the next holder fails, [Executor.Restore] returns the current holder,
+//     also while the run stops. The current holder stays in its record until then (exchange.go).
 //   - A run that can't go on names the steps that it holds back (stall.go).
 //   - No other write starts before the write-ahead was saved, after the context has ended, or while the
 //     lock of the manifest may be lost.

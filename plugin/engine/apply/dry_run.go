@@ -96,7 +96,7 @@ func (a attempt) mayBeStale(o *plan.Object, err error) bool {
 	if slices.ContainsFunc(o.Handover.Waits, collides) {
 		return true
 	}
-	if o.Handover.HasWait(plan.ForExclusive) && apierror.IsCurable(err) { // a quota still counts the giver
+	if o.Handover.HasWait(plan.ForExclusive) && apierror.IsCurable(err) { // a quota still counts the current holder
 		return true
 	}
 	causes, readErr := refusal.FindCauses(a.work, a.plan.Objects, pods.NewReader(a.exec.Client))

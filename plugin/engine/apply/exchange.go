@@ -21,41 +21,41 @@ type exchange struct {
 	isDecided bool
 }
 
-// indexExchanges joins each giver with its takers.
+// indexExchanges joins each current holder with its next holders.
 func (r *run) indexExchanges() {
-	for _, giver := range r.nodes {
-		if giver.planned == nil || !giver.planned.Handover.IsGiver {
+	for _, currentHolder := range r.nodes {
+		if currentHolder.planned == nil || !currentHolder.planned.Handover.IsCurrentHolder {
 			continue
 		}
-		for _, d := range giver.dependants {
-			if slices.Contains(giver.planned.Handover.Successors, d.node.planned) {
-				giver.passTo(d.node)
+		for _, d := range currentHolder.dependants {
+			if slices.Contains(currentHolder.planned.Handover.Successors, d.node.planned) {
+				currentHolder.passTo(d.node)
 			}
 		}
 	}
 }
 
-// passTo puts a giver and its taker into one exchange.
-func (n *node) passTo(taker *node) {
+// passTo puts a current holder and its next holder into one exchange.
+func (n *node) passTo(nextHolder *node) {
 	if n.exchange == nil {
 		n.exchange = &exchange{members: []*node{n}}
 	}
-	n.exchange.add(taker)
+	n.exchange.add(nextHolder)
 }
 
-// startGivers deletes the givers of an object that reports a collision, ahead of the other deletions.
-func (r *run) startGivers(taker *node) {
+// startCurrentHolders deletes the current holders of an object that reports a collision, ahead of the other deletions.
+func (r *run) startCurrentHolders(nextHolder *node) {
 	failure := r.findFailure()
 	if failure != "" || len(r.failedGates) > 0 || r.stopping.Load() {
 		return
 	}
-	for _, giver := range r.objects {
-		h := giver.planned.Handover
-		isPending := giver.phase == phaseBlocked && giver.planned.Op == plan.OpDelete
-		if isPending && h.IsGiver && h.HasClaimant(taker.planned.Ref) {
-			giver.passTo(taker)
-			taker.trouble.isOutdated = true
-			r.startDeletion(giver, r.buildGuards(failure))
+	for _, currentHolder := range r.objects {
+		h := currentHolder.planned.Handover
+		isPending := currentHolder.phase == phaseBlocked && currentHolder.planned.Op == plan.OpDelete
+		if isPending && h.IsCurrentHolder && h.HasClaimant(nextHolder.planned.Ref) {
+			currentHolder.passTo(nextHolder)
+			nextHolder.trouble.isOutdated = true
+			r.startDeletion(currentHolder, r.buildGuards(failure))
 		}
 	}
 }
@@ -87,7 +87,7 @@ func (r *run) checkExchange(x *exchange) {
 	}
 	x.isDecided = true
 	written := slice.Filter(x.members, func(n *node) bool { return n.written })
-	hasGiven := slices.ContainsFunc(written, func(n *node) bool { return n.shown.Handover.IsGiver })
+	hasGiven := slices.ContainsFunc(written, func(n *node) bool { return n.shown.Handover.IsCurrentHolder })
 	if failed >= 0 && hasGiven && r.exec.Restore != nil {
 		r.startRestoration(written, x.members[failed].name()+" "+describeOutcome(x.members[failed]))
 		return
@@ -108,7 +108,7 @@ func (n *node) hasFailedExchange() bool {
 	switch {
 	case n.trouble.isOutdated: // cert-manager only looks again after three minutes
 		return false
-	case n.written: // a Service may only lack an address, and its restored giver would lack one too
+	case n.written: // a Service may only lack an address, and its restored current holder would lack one too
 		return n.outcome == OutcomeFailed && n.hasOperator()
 	}
 	return n.phase == phaseSettled && !n.outcome.isSuccess()

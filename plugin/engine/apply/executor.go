@@ -43,7 +43,8 @@ type Executor struct {
 	FindDifferences observe.DifferenceFinder
 	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
-	// Restore is called if the taker of an exclusive value fails. If it is nil, the giver stays changed or deleted.
+	// Restore is called if the next holder of an exclusive value fails. If it is nil, the current holder stays changed
+	// or deleted.
 	Restore Restore
 	// Hasher hashes secret values in the bodies that are recorded.
 	Hasher mask.Hasher

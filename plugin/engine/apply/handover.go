@@ -24,7 +24,7 @@ func (r *run) findFailure() string {
 // dryRunSuccessors asks the server about the workloads that start after a deletion, and returns the first one that
 // the server refuses. The plan couldn't check a workload that needs new objects, such as a ServiceAccount.
 func (a attempt) dryRunSuccessors() (*plan.Object, error) {
-	if a.planned.Handover.IsGiver { // the server refuses its takers until it is deleted
+	if a.planned.Handover.IsCurrentHolder { // the server refuses its next holders until it is deleted
 		return nil, nil
 	}
 	for _, o := range a.planned.Handover.Successors {

@@ -46,7 +46,7 @@ func (r *run) listPending() []PendingObject {
 		switch n.phase {
 		case phasePausing:
 			p.Reason = n.retryReason
-		case phaseWaiting, phaseExplaining, phaseSettled: // a settled object may be in doubt
+		case phaseWaiting, phaseExplaining, phaseSettled: // a settled object may be unstable
 			p.Reason = r.waiter.Describe(n.id)
 		}
 		if n.isBusy() || p.Reason != "" {

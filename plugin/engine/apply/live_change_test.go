@@ -17,7 +17,7 @@ import (
 
 // A conflict with another manager is refused. The error names the manager and the field.
 func TestLiveFieldConflict(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, namespace: NS}, data: {a: theirs, b: same}}", "operator")
 	ours := "{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, namespace: NS}, data: {a: ours}}\n---\n" +
 		"{apiVersion: v1, kind: ConfigMap, metadata: {name: free, namespace: NS}}"
@@ -49,7 +49,7 @@ func TestLiveChangedSinceTheDiff(t *testing.T) {
 		"nothing happened":      {`{}`, OutcomeApplied},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			require.Equal(t, VerdictDone, w.apply(w.namespace()+"\n---\n"+was).Verdict)
 			p := w.plan(w.namespace() + "\n---\n" + now)
 			if c.patch == "" {
@@ -87,7 +87,7 @@ func dataOf(u *unstructured.Unstructured) map[string]any {
 
 // Another user deleted and recreated the object.
 func TestLivePruneSkipsARecreatedObject(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace() + "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}}"
 	require.Equal(t, VerdictDone, w.apply(text).Verdict)
 	p := w.plan(w.namespace())
@@ -101,7 +101,7 @@ func TestLivePruneSkipsARecreatedObject(t *testing.T) {
 
 // The old generated ConfigMap is deleted after the workloads have switched to the new one.
 func TestLivePruneAfterTheRollout(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := func(conf, fate string) string {
 		return w.namespace() + `
 ---
@@ -139,7 +139,7 @@ spec:
 
 // An object that can't be updated in place is replaced in one run, if that is allowed.
 func TestLiveReplace(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := func(v string) string {
 		return w.namespace() + `
 ---
@@ -173,7 +173,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 
 // A status in the files is written with a separate patch.
 func TestLiveStatus(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	crd := `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -207,7 +207,7 @@ spec:
 // An interrupt in the middle of many objects leaves a record that the next run
 // completes.
 func TestLiveInterruptAndResume(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace()
 	for i := range 200 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}}", i)
@@ -241,7 +241,7 @@ func TestLiveInterruptAndResume(t *testing.T) {
 
 // A thousand objects need one request each, plus a constant number of requests.
 func TestLiveRequestsOfAFirstInstall(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace()
 	for i := range 300 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)

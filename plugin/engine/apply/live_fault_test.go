@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// disturb adds rules to the control plane that affect only this world's requests. They stay, since
+// disturb adds rules to the control plane that affect only this testbed's requests. They stay, since
 // "fault --clear" would also remove the rules of concurrent tests.
 // TAZUNA_TEST_CONTROLPLANE is its directory, TAZUNA_TEST_BIN is the directory of the programs.
-func (w *world) disturb(t *testing.T, rules ...[]string) {
+func (w *testbed) disturb(t *testing.T, rules ...[]string) {
 	t.Helper()
 	dir, bin := os.Getenv("TAZUNA_TEST_CONTROLPLANE"), os.Getenv("TAZUNA_TEST_BIN")
 	if dir == "" || bin == "" {
@@ -30,7 +30,7 @@ func (w *world) disturb(t *testing.T, rules ...[]string) {
 
 // An API server that is busy, changes its leader and cuts connections.
 func TestLiveBusyServer(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace()
 	for i := range 40 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)
@@ -54,7 +54,7 @@ func TestLiveBusyServer(t *testing.T) {
 
 // If the server stays unreachable, the run ends within the client's retry limit.
 func TestLiveServerStaysUnreachable(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace()
 	for i := range 100 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)
@@ -69,7 +69,7 @@ func TestLiveServerStaysUnreachable(t *testing.T) {
 
 // Watches that are cut repeatedly only cause more requests.
 func TestLiveWatchCuts(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace() + `
 ---
 apiVersion: apps/v1

@@ -28,8 +28,8 @@ import (
 // check its behaviour. TAZUNA_TEST_KUBECONFIG selects it, see test/controlplane. Each test has its
 // own namespace and manifest.
 
-// world holds the namespace and the manifest of one test.
-type world struct {
+// testbed holds the namespace and the manifest of one test.
+type testbed struct {
 	t        *testing.T
 	client   *cluster.Client
 	store    *state.Store
@@ -45,7 +45,7 @@ type world struct {
 
 func formatUserAgent(namespace string) string { return "kubectl-tazuna/test (" + namespace + ")" }
 
-func newWorld(t *testing.T) *world {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
@@ -59,7 +59,7 @@ func newWorld(t *testing.T) *world {
 		Getter: flags, UserAgent: formatUserAgent(namespace), FieldManager: "tazuna", CacheDir: cache,
 	})
 	require.NoError(t, err)
-	w := &world{
+	w := &testbed{
 		t: t, client: client, ns: namespace,
 		store:  &state.Store{Client: client, Identity: state.Identity{User: "alice", Host: "laptop", PID: os.Getpid()}, Wait: time.Minute},
 		policy: DefaultPolicy(true), planned: planner.ManifestPolicy(),
@@ -72,14 +72,14 @@ func newWorld(t *testing.T) *world {
 }
 
 // cleanUp deletes the namespace without waiting, since the deletion takes 5 s.
-func (w *world) cleanUp() {
+func (w *testbed) cleanUp() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	_ = w.client.Delete(ctx, w.mapping("v1", "Namespace"), "", w.ns, cluster.DeleteOptions{})
 	_ = w.client.Delete(ctx, w.mapping("v1", "ConfigMap"), state.Namespace, state.StateName(w.manifest), cluster.DeleteOptions{})
 }
 
-func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
+func (w *testbed) mapping(apiVersion, kind string) cluster.Mapping {
 	gvk := (&unstructured.Unstructured{Object: map[string]any{"apiVersion": apiVersion, "kind": kind}}).GroupVersionKind()
 	m, err := w.client.Mapping(w.t.Context(), gvk.GroupKind(), gvk.Version)
 	require.NoError(w.t, err)
@@ -87,16 +87,16 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 }
 
 // docs fills in the namespace and a name that no other test has.
-func (w *world) docs(text string) string {
+func (w *testbed) docs(text string) string {
 	return strings.NewReplacer("NS", w.ns, "ID", strings.TrimPrefix(w.ns, "apply-")).Replace(text)
 }
 
-func (w *world) namespace() string {
+func (w *testbed) namespace() string {
 	return w.docs("{apiVersion: v1, kind: Namespace, metadata: {name: NS}}")
 }
 
 // make creates an object as another user would.
-func (w *world) make(text, manager string) *unstructured.Unstructured {
+func (w *testbed) make(text, manager string) *unstructured.Unstructured {
 	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
@@ -109,7 +109,7 @@ func (w *world) make(text, manager string) *unstructured.Unstructured {
 	return last
 }
 
-func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
+func (w *testbed) get(apiVersion, kind, name string) *unstructured.Unstructured {
 	w.t.Helper()
 	m := w.mapping(apiVersion, kind)
 	u, err := w.client.Get(w.t.Context(), m, w.ns, name)
@@ -120,7 +120,7 @@ func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
 	return u
 }
 
-func (w *world) patch(apiVersion, kind, name, subresource, patch string) {
+func (w *testbed) patch(apiVersion, kind, name, subresource, patch string) {
 	w.t.Helper()
 	_, err := w.client.Patch(w.t.Context(), w.mapping(apiVersion, kind), w.ns, name, types.MergePatchType, []byte(patch),
 		cluster.WriteOptions{Manager: "another", Subresource: subresource})
@@ -128,7 +128,7 @@ func (w *world) patch(apiVersion, kind, name, subresource, patch string) {
 }
 
 // plan compares documents with the cluster and the record.
-func (w *world) plan(text string) *planner.Result {
+func (w *testbed) plan(text string) *planner.Result {
 	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
@@ -140,13 +140,13 @@ func (w *world) plan(text string) *planner.Result {
 }
 
 // apply plans and runs.
-func (w *world) apply(text string) Result {
+func (w *testbed) apply(text string) Result {
 	w.t.Helper()
 	p := w.plan(text)
 	return w.run(w.t.Context(), p)
 }
 
-func (w *world) run(ctx context.Context, planned *planner.Result) Result {
+func (w *testbed) run(ctx context.Context, planned *planner.Result) Result {
 	w.t.Helper()
 	p := planned.Plan
 	graph, err := order.ForPlan(p.Objects, nil)
@@ -174,7 +174,7 @@ func (w *world) run(ctx context.Context, planned *planner.Result) Result {
 
 // applyUntil applies documents. It uses up Policy.ObjectTimeout when the events of each named object
 // contain its text.
-func (w *world) applyUntil(texts map[string]string, documents string) Result {
+func (w *testbed) applyUntil(texts map[string]string, documents string) Result {
 	w.t.Helper()
 	c := fixture.RunningClock(w.t.Context())
 	timeOut := sync.OnceFunc(func() { c.Step(w.policy.ObjectTimeout) })
@@ -202,7 +202,7 @@ func (w *world) applyUntil(texts map[string]string, documents string) Result {
 }
 
 // requireEmpty checks that nothing is left to do.
-func (w *world) requireEmpty(text string) {
+func (w *testbed) requireEmpty(text string) {
 	w.t.Helper()
 	p := w.plan(text)
 	for _, o := range p.Objects {
@@ -210,7 +210,7 @@ func (w *world) requireEmpty(text string) {
 	}
 }
 
-func (w *world) reasons(name string) string {
+func (w *testbed) reasons(name string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var all []string

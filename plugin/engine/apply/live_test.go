@@ -22,7 +22,7 @@ import (
 
 // One run applies objects that the files list in the worst order.
 func TestLiveWorstOrder(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := `
 {apiVersion: dID.example/v1, kind: Order, metadata: {name: first, namespace: NS}, spec: {count: 1}}
 ---
@@ -81,7 +81,7 @@ spec:
 
 // A webhook without a server blocks only the objects that it checks.
 func TestLiveWebhookWithoutAServer(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := `
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -146,7 +146,7 @@ spec:
 
 // A terminating namespace accepts no new objects.
 func TestLiveTerminatingNamespace(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS, finalizers: [demo.example/never]}}", "kubectl")
 	require.NoError(t, w.client.Delete(t.Context(), w.mapping("v1", "Namespace"), "", w.ns, cluster.DeleteOptions{}))
 	t.Cleanup(func() {
@@ -173,7 +173,7 @@ func TestLiveTerminatingNamespace(t *testing.T) {
 
 // While a finalizer blocks a deletion, the dependencies of the object are kept.
 func TestLiveHeldDeletion(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace() + `
 ---
 {apiVersion: v1, kind: ServiceAccount, metadata: {name: worker, namespace: NS}}
@@ -204,7 +204,7 @@ spec:
 
 // A Job that fails ends the wait with its reason.
 func TestLiveFailedJob(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.executor = func(e *Executor) {
 		e.Logs = stub.Log("the last words of main\n")
 	}
@@ -237,7 +237,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 
 // A Job that is deleted by its TTL counts as finished.
 func TestLiveJobWithTTL(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	r := w.apply(w.namespace() + `
 ---
 apiVersion: batch/v1
@@ -252,7 +252,7 @@ spec:
 
 // Workloads become ready with real controllers.
 func TestLiveWorkloadsGetReady(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := w.namespace() + `
 ---
 apiVersion: apps/v1
@@ -322,7 +322,7 @@ spec:
 
 // A CRD whose names are already in use fails quickly.
 func TestLiveDefinitionWithConflictingNames(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	crd := func(plural string) string {
 		return `
 apiVersion: apiextensions.k8s.io/v1
@@ -347,7 +347,7 @@ spec:
 
 // The failure of a Deployment includes the problems of its Pods.
 func TestLivePodsThatCannotStart(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.apply(w.namespace())
 	w.make(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: none, namespace: NS}, spec: {hard: {requests.cpu: "1"}}}`, "admin")
 	w.patch("v1", "ResourceQuota", "none", "status", `{"status":{"hard":{"requests.cpu":"1"},"used":{"requests.cpu":"0"}}}`) // only its status is enforced

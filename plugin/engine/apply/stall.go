@@ -27,7 +27,7 @@ type trouble struct {
 	reportsFailure   bool
 	// isSlow is set for a custom resource after wait.Slow.
 	isSlow bool
-	// isOutdated is set while the status is from before the deletion of the object's giver.
+	// isOutdated is set while the status is from before the deletion of the object's current holder.
 	isOutdated bool
 	// isLasting is set if waiting probably won't help.
 	isLasting, isAnnounced bool
@@ -50,7 +50,7 @@ func (r *run) noteTrouble(n *node, report wait.Report) {
 	case wait.Waiting:
 		t.message = report.Reason
 		if t.reportsCollision {
-			r.startGivers(n)
+			r.startCurrentHolders(n)
 		}
 		isLasting = n.describeTrouble().MayHaveObstacle() && r.newStall([]*node{n}).HasObstacle()
 	case wait.Stuck:

@@ -19,7 +19,7 @@ type waiter interface {
 	Send(wait.Input)
 	// Expect announces the write of an object.
 	Expect(wait.ID, *plan.Object)
-	// Describe returns the masked reason why an object waits or is in doubt, or "".
+	// Describe returns the masked reason why an object waits or is unstable, or "".
 	Describe(wait.ID) string
 	// Inspect returns a function that reads the details about a waiting object, outside the loop.
 	Inspect(wait.ID) func() []string
@@ -123,7 +123,7 @@ func (r *run) handleWaitReport(report wait.Report) {
 		r.recordAwaited(n, report.IsResumable)
 	case wait.Reopened:
 		r.reopen(n)
-	case wait.Waiting, wait.Doubted:
+	case wait.Waiting, wait.Unstable:
 		e := r.newEvent(n, EventWaiting, explanation{reason: report.Reason, details: report.Details})
 		e.Ready = false
 		e.Provisional = report.IsProvisional

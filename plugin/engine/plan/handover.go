@@ -25,13 +25,14 @@ type Handover struct {
 	// why, such as "both write to claim data".
 	Successors []*Object
 	Shared     string
-	// IsGiver is set if the object may go before others that take an exclusive value, such as its host. It is restored
-	// if one of them fails.
-	IsGiver bool
-	// Claimants want an exclusive value of an object that is deleted last. A giver is deleted as soon as one of them
-	// reports the collision.
+	// IsCurrentHolder is set if the object may go before others that take an exclusive value, such as its host. It is
+	// restored if one of them fails.
+	IsCurrentHolder bool
+	// Claimants want an exclusive value of an object that is deleted last. A current holder is deleted as soon as one of
+	// them reports the collision.
 	Claimants []*Object
-	// Loss says why the object is no giver, such as "its deletion would also delete Secret shop/tls". It may be empty.
+	// Loss says why the object is no current holder, such as "its deletion would also delete Secret shop/tls". It may be
+	// empty.
 	Loss string
 	// OtherWriters are the workloads outside the project that write to a volume of this new workload.
 	OtherWriters []Writer
@@ -63,7 +64,7 @@ const (
 	ForAddress
 	// ForRival waits for a workload that has the same volume or host port.
 	ForRival
-	// ForExclusive waits for the giver of an exclusive value.
+	// ForExclusive waits for the current holder of an exclusive value.
 	ForExclusive
 	// ForAdmission waits for an object that may change the refusal of a dry run. The run then repeats that dry run.
 	ForAdmission

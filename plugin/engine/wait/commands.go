@@ -62,7 +62,7 @@ type Confirm struct{}
 // Expire ends the waits that have no verdict at Policy.RunTimeout. It also ends a confirmation, without Confirmed.
 type Expire struct{}
 
-// Stop says that the run is ending. It ends a confirmation, without Confirmed, and reopens the subjects in doubt.
+// Stop says that the run is ending. It ends a confirmation, without Confirmed, and reopens the unstable subjects.
 // The caller then sends Leave for each open subject. Later waits end at once.
 type Stop struct{ Cause StopCause }
 

@@ -9,7 +9,7 @@ import (
 
 // Config has the facts about a run. It doesn't change.
 type Config struct {
-	// Plan has the other objects of the run, which may repair a subject or hold its room.
+	// Plan has the other objects of the run, which may repair a subject or hold the capacity that it needs.
 	Plan *plan.Plan
 	Policy
 	// Started is the start of Policy.RunTimeout.

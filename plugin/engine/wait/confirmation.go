@@ -11,7 +11,7 @@ import (
 const lookInterval = time.Second
 
 // confirmation looks again at everything that the run has set in motion, until one look finds all subjects settled.
-// doubt.go has its questions about one subject.
+// instability.go has its questions about one subject.
 type confirmation struct {
 	// subjects have been watched at some time.
 	subjects []*subject
@@ -63,8 +63,8 @@ func (c *confirmation) listRemaining() []*subject {
 	return slice.Filter(c.subjects, func(s *subject) bool { return s.state != ended })
 }
 
-// isUnsettled reports whether a subject of the confirmation waits again, or is in doubt.
-func isUnsettled(s *subject) bool { return s.isOpen() || s.watch.doubt.exists() }
+// isUnsettled reports whether a subject of the confirmation waits again, or is unstable.
+func isUnsettled(s *subject) bool { return s.isOpen() || s.watch.instability.exists() }
 
 func (c *confirmation) hasUnsettled() bool { return slices.ContainsFunc(c.subjects, isUnsettled) }
 
@@ -79,16 +79,16 @@ func (c *confirmation) lookAt(t *step, subjects []*subject, isComplete bool) {
 		query.IsSkipped = query.IsSkipped || s.watch.isEarly || s.isOnlyWatchedForRestart() // another look follows if they matter
 		queries = append(queries, query)
 	}
-	t.request(Look{Queries: queries})
+	t.request(ReadSnapshots{Queries: queries})
 }
 
-func (c *confirmation) handle(t *step, sights Sights) {
+func (c *confirmation) handle(t *step, snapshots Snapshots) {
 	if !c.isActive {
 		return
 	}
 	for i, s := range c.due {
 		if s.state == watched {
-			c.examine(t, s, sights[i])
+			c.examine(t, s, snapshots[i])
 		}
 	}
 	c.decide(t)
@@ -107,11 +107,11 @@ func (c *confirmation) handle(t *step, sights Sights) {
 // recover any more, since it may depend on that one.
 func (c *confirmation) decide(t *step) {
 	unsettled := slice.Filter(c.listRemaining(), isUnsettled)
-	mayRecover := slices.ContainsFunc(unsettled, func(s *subject) bool { return !s.watch.doubt.isHopeless(c.lastRecovery) })
+	mayRecover := slices.ContainsFunc(unsettled, func(s *subject) bool { return !s.watch.instability.isHopeless(c.lastRecovery) })
 	isOtherWaiting := slices.ContainsFunc(unsettled, (*subject).isOpen)
 	hasRunFailed := t.hasFailure || t.ReadActivity().HasFailed
 	for _, s := range slice.Reject(unsettled, (*subject).isOpen) {
-		isTooLate := s.watch.doubt.lacksAnswer && !isOtherWaiting && t.since(c.lastRecovery) >= maxLateAnswer
+		isTooLate := s.watch.instability.lacksAnswer && !isOtherWaiting && t.since(c.lastRecovery) >= maxLateAnswer
 		if !mayRecover || hasRunFailed || isTooLate || c.findTimeLeft(s, t.now) <= 0 {
 			endWatch(t, s)
 		}
@@ -149,23 +149,23 @@ func (c *confirmation) lookAgain(t *step) {
 	c.lookAt(t, due, len(due) == len(remaining))
 }
 
-func (c *confirmation) listDoubted() []*subject {
-	return slice.Filter(c.listRemaining(), func(s *subject) bool { return s.watch.doubt.exists() })
+func (c *confirmation) listUnstable() []*subject {
+	return slice.Filter(c.listRemaining(), func(s *subject) bool { return s.watch.instability.exists() })
 }
 
 // expire decides with the results of the last look.
 func (c *confirmation) expire(t *step) {
 	c.isActive = false
-	for _, s := range c.listDoubted() {
+	for _, s := range c.listUnstable() {
 		endWatch(t, s)
 	}
 }
 
-// stop lets the subjects in doubt wait again, so that the next run continues their wait.
+// stop lets the unstable subjects wait again, so that the next run continues their wait.
 func (c *confirmation) stop(t *step) {
 	c.isActive = false
-	for _, s := range c.listDoubted() {
-		s.reason = s.watch.doubt.reason
+	for _, s := range c.listUnstable() {
+		s.reason = s.watch.instability.reason
 		t.reopen(s)
 	}
 }

@@ -47,7 +47,7 @@ type history struct {
 	hasFailedAfterRepair bool
 
 	// last is the state at the last look of a confirmation. since is the first look that found that state, or zero.
-	last  readiness.Life
+	last  readiness.ContainerRun
 	since time.Time
 	// attempt is the last start during the looks. failedAttempt is the last such start that ended in a crash.
 	attempt, failedAttempt time.Time
@@ -105,7 +105,7 @@ func (h *history) noteAfterRepair(t readiness.Trouble) (hasRestarted bool) {
 }
 
 // noteLife notes one look of a confirmation.
-func (h *history) noteLife(life readiness.Life, now time.Time) {
+func (h *history) noteLife(life readiness.ContainerRun, now time.Time) {
 	if h.since.IsZero() {
 		h.last = life
 		h.since = now
@@ -146,10 +146,10 @@ func (h *history) findStartLimit() time.Duration {
 	return firstBackOff<<min(h.last.Restarts, maxDoublings) + maxStartWatch
 }
 
-// describe returns the doubt about a container that hasn't settled.
-func (h *history) describe(pod string, now time.Time) doubt {
+// describe returns the instability of a container that hasn't settled.
+func (h *history) describe(pod string, now time.Time) instability {
 	life := h.last
-	d := doubt{failedAttempt: h.failedAttempt}
+	d := instability{failedAttempt: h.failedAttempt}
 	if !life.IsRunning || !h.failedAttempt.IsZero() || life.Restarts >= readiness.MinRestarts {
 		d.fault = "its new Pods " + cmp.Or(life.Fault.Text, "keep crashing")
 	}

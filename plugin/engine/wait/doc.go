@@ -21,7 +21,8 @@
 // # Files
 //
 //	first_wait.go, ending.go   the transitions of a waiting subject
-//	confirmation.go, doubt.go  those of a watched one
+//	confirmation.go            the transitions of a watched one
+//	instability.go             why a watched subject hasn't settled
 //	judge.go, reload.go        the verdict on one state of an object
 //	old_deadline.go            the exceeded deadline of a Deployment's earlier release
 //	first_answer.go            the longer wait for a known operator

@@ -36,7 +36,7 @@ type watch struct {
 	// relapses counts how often it was ready, and then wasn't.
 	relapses     int
 	readFailures int
-	doubt        doubt
+	instability  instability
 	// isEarly is set if the custom resource hadn't been ready for minReadyTime at the last look.
 	isEarly bool
 	// hasLateAnswer is set if its operator has only answered after the wait, until the run waits again.
@@ -45,10 +45,10 @@ type watch struct {
 	hasNewSettings bool
 }
 
-// doubt says why a subject hasn't settled. It is zero if the subject has.
-type doubt struct {
+// instability says why a subject hasn't settled. It is zero if the subject has.
+type instability struct {
 	reason string
-	// isRoutine is set if the user needn't know about the doubt.
+	// isRoutine is set if the user needn't know about it.
 	isRoutine bool
 	// lacksAnswer is set if only the first answer of an operator is missing.
 	lacksAnswer bool
@@ -58,18 +58,18 @@ type doubt struct {
 	failedAttempt time.Time
 }
 
-func (d doubt) exists() bool { return d.reason != "" }
+func (d instability) exists() bool { return d.reason != "" }
 
-func (d doubt) isShown() bool { return d.exists() && !d.isRoutine }
+func (d instability) isShown() bool { return d.exists() && !d.isRoutine }
 
-func (d doubt) describe() string { return strings.TrimSuffix(d.reason+"; "+d.cause, "; ") }
+func (d instability) describe() string { return strings.TrimSuffix(d.reason+"; "+d.cause, "; ") }
 
 // isHopeless reports whether an attempt has failed although the rest of the run was healthy.
-func (d doubt) isHopeless(lastRecovery time.Time) bool {
+func (d instability) isHopeless(lastRecovery time.Time) bool {
 	return d.failedAttempt.After(lastRecovery.Add(endpointsDelay))
 }
 
-func (d doubt) isWorseThan(other doubt) bool {
+func (d instability) isWorseThan(other instability) bool {
 	switch {
 	case !other.exists():
 		return d.exists()
@@ -118,16 +118,16 @@ func (s *subject) needsLook(now time.Time) bool {
 
 // examine asks the questions about one subject. Does it still have the run's values? Is it still ready? Have its
 // Pods settled?
-func (c *confirmation) examine(t *step, s *subject, found Sight) {
+func (c *confirmation) examine(t *step, s *subject, found Snapshot) {
 	s.watch.lookedAt = t.now
-	s.sight = sight{seenAt: t.now}
+	s.freshness = freshness{seenAt: t.now}
 	if found.Live == nil {
-		s.sight.err = found.Err
+		s.freshness.err = found.Err
 	}
 	switch {
 	case c.retriesLook(t, s, found):
 	case found.IsMissing && !kinds.IsWorkload(s.Planned.Ref): // some operators delete a request that they have served
-		s.watch.doubt = doubt{reason: "another user or a controller has deleted it"}
+		s.watch.instability = instability{reason: "another user or a controller has deleted it"}
 		endWatch(t, s)
 	case found.IsMissing && !s.isOnlyWatchedForRestart():
 		t.reopen(s)
@@ -139,7 +139,7 @@ func (c *confirmation) examine(t *step, s *subject, found Sight) {
 		c.isComplete = false // the next look covers its new Pods
 		c.waitAgain(t, s, found.Live, "it restarts for its new settings")
 	case s.isOnlyWatchedForRestart(), s.IsOutside && !s.showsRestart(found.Live):
-		setDoubt(t, s, doubt{})
+		setInstability(t, s, instability{})
 	case s.isOverwritten(found.Live):
 		t.reopen(s)
 		t.failOverwritten(s)
@@ -149,18 +149,18 @@ func (c *confirmation) examine(t *step, s *subject, found Sight) {
 }
 
 // retriesLook handles the error of a look, which may be nil.
-func (c *confirmation) retriesLook(t *step, s *subject, found Sight) bool {
+func (c *confirmation) retriesLook(t *step, s *subject, found Snapshot) bool {
 	w := s.watch
 	if found.Err == nil {
 		w.readFailures = 0
 		return false
 	}
 	w.readFailures++
-	if found.IsTemporary && w.doubt.isShown() { // a failed read must not clear a doubt
+	if found.IsTemporary && w.instability.isShown() { // a failed read must not clear an instability
 		return true
 	}
 	if found.IsTemporary && w.readFailures < maxReadFailures {
-		w.doubt = doubt{reason: "its last read has failed", isRoutine: true}
+		w.instability = instability{reason: "its last read has failed", isRoutine: true}
 		return true
 	}
 	if !c.hasWarned {
@@ -171,13 +171,13 @@ func (c *confirmation) retriesLook(t *step, s *subject, found Sight) bool {
 	return false
 }
 
-func (c *confirmation) examineHealth(t *step, s *subject, found Sight) {
+func (c *confirmation) examineHealth(t *step, s *subject, found Snapshot) {
 	w := s.watch
 	w.live = found.Live
 	w.hasLateAnswer = s.judge.noteAnswer(found.Live) || w.hasLateAnswer
 	verdict := s.decide(found.Live, t.now)
 	isReady := verdict.State == readiness.Ready
-	var next doubt
+	var next instability
 	isAcceptedByUser := isReady && s.judge.isRuledByUser(found.Live)
 	if !isAcceptedByUser && !verdict.IsPaused {
 		next = c.examinePods(s, found.Pods, t.now)
@@ -188,21 +188,21 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Sight) {
 		if hasRelapsed && next.fault == "" {
 			next.fault = "it is no longer ready: " + verdict.Reason
 		}
-		setDoubt(t, s, next)
+		setInstability(t, s, next)
 	case hasRelapsed || w.hasLateAnswer:
 		w.hasLateAnswer = false
 		w.relapses++
 		c.waitAgain(t, s, found.Live, cmp.Or(verdict.Reason, "its operator has answered"))
 	case s.awaitsFirstAnswer() && !verdict.IsPaused:
-		setDoubt(t, s, doubt{reason: verdict.Reason, lacksAnswer: true})
+		setInstability(t, s, instability{reason: verdict.Reason, lacksAnswer: true})
 	case w.isEarly:
-		early := doubt{reason: "it has only just become ready", isRoutine: true}
+		early := instability{reason: "it has only just become ready", isRoutine: true}
 		if w.relapses > 1 {
 			early.fault = "it doesn't stay ready: " + s.reason
 		}
-		setDoubt(t, s, early)
+		setInstability(t, s, early)
 	default:
-		setDoubt(t, s, doubt{})
+		setInstability(t, s, instability{})
 	}
 }
 
@@ -217,8 +217,8 @@ func isScaled(before, now *unstructured.Unstructured) bool {
 	return !object.Equal(object.Field(before.Object, "spec", "replicas"), object.Field(now.Object, "spec", "replicas"))
 }
 
-// examinePods returns the worst doubt about the new Pods of a subject.
-func (c *confirmation) examinePods(s *subject, found Pods, now time.Time) (worst doubt) {
+// examinePods returns the worst instability among the new Pods of a subject.
+func (c *confirmation) examinePods(s *subject, found Pods, now time.Time) (worst instability) {
 	current := slice.Filter(found.All, isCurrentPod)
 	for _, pod := range current {
 		for _, life := range pod.ListLives() {
@@ -232,7 +232,7 @@ func (c *confirmation) examinePods(s *subject, found Pods, now time.Time) (worst
 	isStarting := func(pod readiness.Pod) bool { return !readiness.IsPodReady(pod.Object) }
 	awaitsStarts := !kinds.IsWorkload(s.Planned.Ref) && now.Sub(s.watch.readyAt) < maxStartWatch
 	if !worst.exists() && awaitsStarts && slices.ContainsFunc(current, isStarting) {
-		return doubt{reason: "its new Pods are still starting"}
+		return instability{reason: "its new Pods are still starting"}
 	}
 	return worst
 }
@@ -241,7 +241,7 @@ func isCurrentPod(pod readiness.Pod) bool {
 	return pod.Age != readiness.Old && !kinds.HasEnded(pod.Object) && pod.GetDeletionTimestamp() == nil
 }
 
-func (c *confirmation) examineContainer(h *history, pod string, life readiness.Life, now time.Time) doubt {
+func (c *confirmation) examineContainer(h *history, pod string, life readiness.ContainerRun, now time.Time) instability {
 	h.noteLife(life, now)
 	if !h.hasSettled(now) {
 		return h.describe(pod, now)
@@ -249,24 +249,24 @@ func (c *confirmation) examineContainer(h *history, pod string, life readiness.L
 	if h.wasDown && h.since.After(c.lastRecovery) {
 		c.lastRecovery = h.since
 	}
-	return doubt{}
+	return instability{}
 }
 
-// setDoubt reports the result of a look, if it is new.
-func setDoubt(t *step, s *subject, next doubt) {
-	last := s.watch.doubt
-	s.watch.doubt = next
+// setInstability reports the result of a look, if it is new.
+func setInstability(t *step, s *subject, next instability) {
+	last := s.watch.instability
+	s.watch.instability = next
 	switch {
 	case next.isShown() && next.describe() != last.describe():
-		t.report(s, Report{Type: Doubted, Reason: s.scrub(next.describe())})
+		t.report(s, Report{Type: Unstable, Reason: s.scrub(next.describe())})
 	case last.isShown() && !next.isShown():
 		t.report(s, Report{Type: Cleared})
 	}
 }
 
-// endWatch fails a subject that is broken. Any other doubt ends with a note.
+// endWatch fails a subject that is broken. Any other instability ends with a note.
 func endWatch(t *step, s *subject) {
-	last := s.watch.doubt
+	last := s.watch.instability
 	if last.fault != "" {
 		t.reopen(s)
 		s.latest = s.watch.live
@@ -287,5 +287,5 @@ func endWatch(t *step, s *subject) {
 	if last.isShown() {
 		t.note(s, "not checked: "+last.reason)
 	}
-	setDoubt(t, s, doubt{})
+	setInstability(t, s, instability{})
 }

@@ -37,7 +37,7 @@ func (t *step) endReady(s *subject, live *unstructured.Unstructured, verdict rea
 // reopen withdraws the success of a subject. The caller fails it, or waits for it.
 func (t *step) reopen(s *subject) {
 	s.state = waiting
-	s.watch.doubt = doubt{}
+	s.watch.instability = instability{}
 	s.isReady = false
 	s.isStuck = false
 	s.podReason = ""
@@ -53,7 +53,7 @@ func (t *step) drop(id ID) {
 	}
 	s.state = ended
 	if s.watch != nil {
-		s.watch.doubt = doubt{}
+		s.watch.instability = instability{}
 	}
 	t.confirmation.shortenPause(t)
 }

@@ -66,7 +66,7 @@ func (t *step) wait(s *subject, u *unstructured.Unstructured, reason string, lim
 	s.state = waiting
 	s.latest = u
 	s.reason = reason
-	s.sight = sight{seenAt: t.now}
+	s.freshness = freshness{seenAt: t.now}
 	s.waits++
 	t.report(s, Report{Type: Began, IsResumable: s.requiresReady() || o.Op.Writes() || s.hasReloader() || s.isReloaded()})
 	if t.stopped != 0 {
@@ -102,7 +102,7 @@ func (t *step) limitWait(s *subject, limit time.Duration) {
 		limit = min(limit, t.RunTimeout-t.since(t.Started))
 	}
 	t.whileWaiting(s, limit-min(lastReadLead, limit/4), func(t *step) {
-		s.sight.askedAt = t.now
+		s.freshness.askedAt = t.now
 		t.request(Read{ID: s.ID})
 	})
 }

@@ -26,8 +26,8 @@ type harness struct {
 	log, reasons []string
 	// isSilent is set if a Read gets no answer.
 	isSilent bool
-	// failedLook is the answer to a Look if it has an error.
-	failedLook Sight
+	// failedLook is the answer to a ReadSnapshots if it has an error.
+	failedLook Snapshot
 	// explanations counts the requests for the cause of a failure.
 	explanations int
 }
@@ -78,18 +78,18 @@ func (h *harness) answer(request Request) {
 		h.send(Explained{ID: r.ID})
 	case ListPods:
 		h.send(h.listPods(r.Queries[0]))
-	case Look:
-		var sights Sights
+	case ReadSnapshots:
+		var snapshots Snapshots
 		for _, query := range r.Queries {
-			sights = append(sights, h.look(query))
+			snapshots = append(snapshots, h.look(query))
 		}
-		h.send(sights)
+		h.send(snapshots)
 	}
 }
 
-func (h *harness) look(query PodQuery) Sight {
+func (h *harness) look(query PodQuery) Snapshot {
 	if h.failedLook.Err == nil {
-		return Sight{Live: parse(h.t, h.live), Pods: h.listPods(query)}
+		return Snapshot{Live: parse(h.t, h.live), Pods: h.listPods(query)}
 	}
 	found := h.failedLook
 	found.Pods = Pods{ID: query.ID}

@@ -42,11 +42,11 @@ type Pods struct {
 	IsUnknown, IsForbidden bool
 }
 
-// Sights answers a Look, in the order of its queries.
-type Sights []Sight
+// Snapshots answers a ReadSnapshots, in the order of its queries.
+type Snapshots []Snapshot
 
-// Sight is the state of an object and its Pods at one moment.
-type Sight struct {
+// Snapshot is the state of an object and its Pods at one moment.
+type Snapshot struct {
 	// Live is nil if the object is missing or can't be read.
 	Live      *unstructured.Unstructured
 	IsMissing bool
@@ -119,7 +119,7 @@ func (o Unreadable) handle(t *step) {
 
 func (o Pods) handle(t *step) { t.pods.handle(t, t.find(o.ID), o) }
 
-func (o Sights) handle(t *step) { t.confirmation.handle(t, o) }
+func (o Snapshots) handle(t *step) { t.confirmation.handle(t, o) }
 
 func (o JobPod) handle(t *step) {
 	if s := t.findIn(waiting, o.ID); s != nil {

@@ -28,13 +28,13 @@ type podWatch struct {
 	// crashed has the subjects whose first crash is reported.
 	crashed sets.Set[*subject]
 	// denied has the namespaces whose Pods the user may not list. hasWarned is set after the warning about that.
-	denied    map[string]bool
-	hasWarned bool
-	room      room
+	denied        map[string]bool
+	hasWarned     bool
+	capacityCheck capacityCheck
 }
 
 func newPodWatch(p *plan.Plan) podWatch {
-	return podWatch{pending: sets.New[*subject](), crashed: sets.New[*subject](), denied: map[string]bool{}, room: newRoom(p)}
+	return podWatch{pending: sets.New[*subject](), crashed: sets.New[*subject](), denied: map[string]bool{}, capacityCheck: newCapacityCheck(p)}
 }
 
 // followsPods reports whether the run looks at the Pods of an object.
@@ -78,7 +78,7 @@ func (p *podWatch) listAll(t *step) {
 	for _, s := range slice.Filter(t.subjects, p.pending.Has) {
 		query := s.newPodQuery()
 		query.ReadsEvents = t.since(s.begun) >= podsEvery
-		query.ChecksRoom = len(p.room.listOccupants(s)) > 0
+		query.ChecksRoom = len(p.capacityCheck.listOccupants(s)) > 0
 		queries = append(queries, query)
 	}
 	t.request(ListPods{Queries: queries})
@@ -98,7 +98,7 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 		return
 	}
 	if found.LacksRoom {
-		p.room.nameOccupants(t, s)
+		p.capacityCheck.nameOccupants(t, s)
 	}
 	if s.mayLoseLog() {
 		for _, pod := range found.All {

@@ -46,9 +46,9 @@ const (
 
 // The reports of a confirmation.
 const (
-	// Doubted says why a watched subject hasn't settled. Cleared follows if it does.
-	Doubted ReportType = "doubted"
-	Cleared ReportType = "cleared"
+	// Unstable says why a watched subject hasn't settled. Cleared follows if it does.
+	Unstable ReportType = "doubted"
+	Cleared  ReportType = "cleared"
 	// Confirmed is the end of a confirmation. It has no ID.
 	Confirmed ReportType = "confirmed"
 )

@@ -67,8 +67,8 @@ type ListPods struct {
 	Queries []PodQuery
 }
 
-// Look asks for one Sights with the objects and the Pods of all queries.
-type Look struct {
+// ReadSnapshots asks for the objects and the Pods of all queries. Its answer is Snapshots.
+type ReadSnapshots struct {
 	request
 	Queries []PodQuery
 }

@@ -15,20 +15,20 @@ import (
 // maxOccupantsNamed limits the warnings for one workload.
 const maxOccupantsNamed = 3
 
-// room warns if a new workload needs the room of a departing one. That one runs until the new one is ready, so the
-// run would only wait for its timeout.
-type room struct {
+// capacityCheck warns if a new workload needs the capacity of a departing one. That one runs until the new one is
+// ready, so the run would only wait for its timeout.
+type capacityCheck struct {
 	listOutgoing func() []*plan.Object
 	warned       sets.Set[*subject]
 }
 
-func newRoom(p *plan.Plan) room {
-	return room{listOutgoing: sync.OnceValue(p.ListOutgoing), warned: sets.New[*subject]()}
+func newCapacityCheck(p *plan.Plan) capacityCheck {
+	return capacityCheck{listOutgoing: sync.OnceValue(p.ListOutgoing), warned: sets.New[*subject]()}
 }
 
 // listOccupants returns the departing workloads that still run while the run waits for a new workload. It
 // prefers those that have its images.
-func (r room) listOccupants(s *subject) []object.Ref {
+func (r capacityCheck) listOccupants(s *subject) []object.Ref {
 	o := s.Planned
 	isNew := o.Op == plan.OpCreate || o.Awaited
 	if !isNew || !rollsOut(o.Ref) || r.warned.Has(s) {
@@ -52,7 +52,7 @@ func (r room) listOccupants(s *subject) []object.Ref {
 
 func rollsOut(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
 
-func (r room) nameOccupants(t *step, s *subject) {
+func (r capacityCheck) nameOccupants(t *step, s *subject) {
 	occupants := r.listOccupants(s)
 	r.warned.Insert(s)
 	for _, old := range occupants[:min(len(occupants), maxOccupantsNamed)] {

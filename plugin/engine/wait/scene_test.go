@@ -35,7 +35,7 @@ type event struct {
 	at         time.Duration
 	live, pods string
 	input      Input
-	failedLook Sight
+	failedLook Snapshot
 }
 
 func checkScenes(t *testing.T, scenes map[string]scene) {

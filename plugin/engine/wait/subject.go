@@ -41,7 +41,7 @@ type subject struct {
 	failure          string
 	isReady, isStuck bool
 
-	sight      sight
+	freshness  freshness
 	judge      judge
 	reload     reloadWait
 	failing    failingCondition
@@ -75,8 +75,8 @@ func (s *subject) scrub(text string) string { return s.config.Scrub(s.Planned, t
 
 // describe says why the run waits for an object: its own state, then that of its Pods. The text is masked.
 func (s *subject) describe() string {
-	if s.sight.err != nil {
-		return s.describeFailedRead(s.sight.err)
+	if s.freshness.err != nil {
+		return s.describeFailedRead(s.freshness.err)
 	}
 	return s.describeLastState()
 }

@@ -12,8 +12,8 @@ const (
 	maxDenialTime = 45 * time.Second
 	// maxOutsideDenialTime is for a workload outside the plan, for which the user may simply lack the permission.
 	maxOutsideDenialTime = 3 * time.Second
-	// maxSightAge is longer than the time after which a silent watch starts again, and repeats its objects.
-	maxSightAge = 15 * time.Second
+	// maxStateAge is longer than the time after which a silent watch starts again, and repeats its objects.
+	maxStateAge = 15 * time.Second
 )
 
 // ErrUnknown is part of Report.Err if a wait has ended while its object couldn't be read.
@@ -21,8 +21,8 @@ var ErrUnknown = errors.New("the result is unknown")
 
 var errNoAnswer = errors.New("the server doesn't answer")
 
-// sight says whether the last state of a subject is current.
-type sight struct {
+// freshness says whether the last state of a subject is current.
+type freshness struct {
 	seenAt time.Time
 	// err is nil unless the last read has failed. deniedSince is zero unless the server has refused one since seenAt.
 	err         error
@@ -32,10 +32,10 @@ type sight struct {
 }
 
 // findError returns the reason why the state is unknown, or nil.
-func (s sight) findError(now time.Time) error {
+func (s freshness) findError(now time.Time) error {
 	// After a jump of the clock, the last read has had no time to answer.
 	isOverdue := !s.askedAt.IsZero() && now.Sub(s.askedAt) > lastReadLead/2
-	if s.err == nil && isOverdue && now.Sub(s.seenAt) > maxSightAge {
+	if s.err == nil && isOverdue && now.Sub(s.seenAt) > maxStateAge {
 		return errNoAnswer
 	}
 	return s.err
@@ -46,24 +46,24 @@ func (s *subject) describeFailedRead(err error) string {
 }
 
 func (t *step) noteRead(s *subject) {
-	wasUnknown := s.sight.err != nil
-	s.sight = sight{seenAt: t.now}
+	wasUnknown := s.freshness.err != nil
+	s.freshness = freshness{seenAt: t.now}
 	if wasUnknown {
 		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
 	}
 }
 
 func (t *step) noteFailedRead(s *subject, read Unreadable) {
-	wasKnown := s.sight.err == nil
-	s.sight.err = read.Err
+	wasKnown := s.freshness.err == nil
+	s.freshness.err = read.Err
 	if wasKnown {
 		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
 	}
 	if !read.IsDenied {
 		return
 	}
-	s.sight.deniedSince = cmp.Or(s.sight.deniedSince, t.now)
-	denied := t.since(s.sight.deniedSince)
+	s.freshness.deniedSince = cmp.Or(s.freshness.deniedSince, t.now)
+	denied := t.since(s.freshness.deniedSince)
 	if denied >= maxDenialTime || (s.IsOutside && denied >= maxOutsideDenialTime) {
 		t.failUnseen(s, s.describe(), errors.Join(ErrUnknown, read.Err))
 	}
@@ -72,7 +72,7 @@ func (t *step) noteFailedRead(s *subject, read Unreadable) {
 // failAtLimit ends a wait whose time is up. If the object can't be read, reason is about an earlier state, so the
 // result is unknown.
 func (t *step) failAtLimit(s *subject, reason string) {
-	readErr := s.sight.findError(t.now)
+	readErr := s.freshness.findError(t.now)
 	if readErr == nil {
 		t.failWithCause(s, reason)
 		return

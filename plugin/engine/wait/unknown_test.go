@@ -33,7 +33,7 @@ func TestFailedReadKeepsAKnownCrash(t *testing.T) {
 	const second = time.Second
 	unready := deployment(1, 0)
 	down := errors.New("connection refused")
-	crashThen := func(look Sight) []event {
+	crashThen := func(look Snapshot) []event {
 		return []event{
 			{at: second, live: deployment(1, 1), pods: pod(1, backOff)},
 			{at: 5 * second, input: Confirm{}},
@@ -47,11 +47,11 @@ func TestFailedReadKeepsAKnownCrash(t *testing.T) {
 			wanted: "3s failed", reason: "a Pod is in trouble",
 		},
 		"after it was ready": {
-			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Sight{Err: errors.New("expired")}),
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Snapshot{Err: errors.New("expired")}),
 			wanted: "1s ready, 5s doubted, 9s note, 9s reopened, 9s failed, 9s confirmed", reason: "its new Pods keep crashing",
 		},
 		"it may have recovered during a long outage": {
-			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Sight{Err: down, IsTemporary: true}),
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: crashThen(Snapshot{Err: down, IsTemporary: true}),
 			wanted: "1s ready, 5s doubted, 5m5s reopened, 5m5s failed, 5m5s confirmed", reason: "the result is unknown",
 		},
 	})

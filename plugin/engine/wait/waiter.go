@@ -50,7 +50,7 @@ func (w *Waiter) Step(in Input, now time.Time) Result {
 	return t.Result
 }
 
-// Describe returns the masked reason why a subject waits or is in doubt, and its last known state. The reason is
+// Describe returns the masked reason why a subject waits or is unstable, and its last known state. The reason is
 // empty for other subjects.
 func (w *Waiter) Describe(id ID) (reason string, live *unstructured.Unstructured) {
 	s := w.find(id)
@@ -59,8 +59,8 @@ func (w *Waiter) Describe(id ID) (reason string, live *unstructured.Unstructured
 		return "", nil
 	case s.isOpen():
 		return s.describe(), s.latest
-	case s.watch != nil && s.watch.doubt.exists():
-		return s.scrub(s.watch.doubt.describe()), s.latest
+	case s.watch != nil && s.watch.instability.exists():
+		return s.scrub(s.watch.instability.describe()), s.latest
 	}
 	return "", s.latest
 }

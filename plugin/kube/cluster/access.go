@@ -10,15 +10,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Right is the permission for a request. An empty namespace or name stands for all.
-type Right struct {
+// Permission allows one verb on a resource. An empty namespace or name stands for all.
+type Permission struct {
 	Verb            string
 	Resource        schema.GroupResource
 	Namespace, Name string
 }
 
 // String returns a text such as "patch deployments.apps/web in namespace shop".
-func (r Right) String() string {
+func (r Permission) String() string {
 	text := r.Verb + " " + r.Resource.String()
 	if r.Name != "" {
 		text += "/" + r.Name
@@ -30,7 +30,7 @@ func (r Right) String() string {
 }
 
 // IsAllowed asks the server whether the user has a right, as `kubectl auth can-i` does.
-func (c *Client) IsAllowed(ctx context.Context, right Right) (bool, error) {
+func (c *Client) IsAllowed(ctx context.Context, right Permission) (bool, error) {
 	answer, err := c.review(ctx, "authorization.k8s.io", "SelfSubjectAccessReview", map[string]any{"spec": map[string]any{"resourceAttributes": map[string]any{
 		"verb": right.Verb, "group": right.Resource.Group, "resource": right.Resource.Resource, "namespace": right.Namespace, "name": right.Name,
 	}}})

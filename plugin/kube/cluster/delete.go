@@ -103,9 +103,9 @@ func (o DeleteOptions) body() map[string]any {
 	return body
 }
 
-// settleDelete returns a settler that checks whether the first request has succeeded although its
+// settleDelete returns a check of whether the first request has succeeded although its
 // repetition failed.
-func (c *Client) settleDelete(m Mapping, r *request, o DeleteOptions) settler {
+func (c *Client) settleDelete(m Mapping, r *request, o DeleteOptions) lostWriteCheck {
 	return func(ctx context.Context, refusalErr error) ([]byte, bool) {
 		if apierrors.IsNotFound(refusalErr) {
 			return nil, !isNotServed(refusalErr)

@@ -17,24 +17,24 @@ func (c *Client) do(
 ) ([]byte, error) {
 	t := c.newTries(r.verb)
 	t.clean = func(err error) error { return scrubError(err, r.scrub) }
-	doubt := false
+	mayBeWritten := false
 	for {
 		body, err := c.send(ctx, r)
 		if err == nil {
 			notifyWriteObserver(ctx, r, body)
 			return body, nil
 		}
-		if doubt && settle != nil && isRefusedRepetition(err) {
+		if mayBeWritten && settle != nil && isRefusedRepetition(err) {
 			if body, done := settle(ctx, err); done {
 				notifyWriteObserver(ctx, r, body)
 				return body, nil
 			}
 		}
 		if r.writes() && mayHaveSucceeded(err) {
-			doubt = true
+			mayBeWritten = true
 		}
 		if err := t.pause(ctx, err); err != nil {
-			return nil, r.fail(c.final(ctx, r, err, doubt && !isRefusedRepetition(err)))
+			return nil, r.fail(c.final(ctx, r, err, mayBeWritten && !isRefusedRepetition(err)))
 		}
 	}
 }

@@ -9,15 +9,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// settler checks whether the server performed a write whose response was lost and whose repetition
-// was refused. If it did, the settler returns the missing response.
-type settler = func(ctx context.Context, refusalErr error) ([]byte, bool)
+// lostWriteCheck checks whether the server performed a write whose response was lost and whose repetition
+// was refused. If it did, it returns the missing response.
+type lostWriteCheck = func(ctx context.Context, refusalErr error) ([]byte, bool)
 
-// settleBody returns a settler that checks whether the write would still change the
+// settleBody returns a check of whether the write would still change the
 // object. It reads the object and sends the same write as a dry-run, without the
 // resourceVersion that was refused. If the dry-run changes nothing, the write has
 // succeeded.
-func (c *Client) settleBody(m Mapping, r *request, body map[string]any) settler {
+func (c *Client) settleBody(m Mapping, r *request, body map[string]any) lostWriteCheck {
 	if r.dryRun || body == nil {
 		return nil
 	}

@@ -4,8 +4,8 @@ import (
 	"time"
 )
 
-// Life is the state of a container between two restarts.
-type Life struct {
+// ContainerRun is the state of a container between two restarts.
+type ContainerRun struct {
 	Container string
 	Restarts  int
 	// IsDown is set from a crash until the next start.
@@ -19,9 +19,9 @@ type Life struct {
 }
 
 // ListLives returns the containers that run or fail. It leaves out normal starts, and init containers that have finished.
-func (p Pod) ListLives() (all []Life) {
+func (p Pod) ListLives() (all []ContainerRun) {
 	for _, c := range listContainers(readPod(p.Unstructured)) {
-		life := Life{
+		life := ContainerRun{
 			Container: c.Name,
 			Restarts:  int(c.RestartCount),
 			IsRunning: c.State.Running != nil,

@@ -55,9 +55,9 @@ func ChangeOrderOf(c *Config, changes []Change) (ChangeOrder, error) {
 	if c == nil {
 		r.config = &Config{}
 	}
-	var all []changing
+	var all []changeWithValues
 	for _, o := range changes {
-		all = append(all, changing{Change: o, subject: newSubject(o.Body), values: placeholders(o.Body)})
+		all = append(all, changeWithValues{Change: o, subject: newSubject(o.Body), values: placeholders(o.Body)})
 	}
 	for _, o := range all {
 		r.groups(o)
@@ -82,8 +82,8 @@ type Change struct {
 	Deleting bool
 }
 
-// changing is a change with the values that rules need.
-type changing struct {
+// changeWithValues is a change with the values that rules need.
+type changeWithValues struct {
 	Change
 	subject *subject
 	// values has the values of the placeholders.
@@ -99,12 +99,12 @@ type changeReader struct {
 	faults         []string
 }
 
-func (r *changeReader) fault(o changing, place string, err error) {
+func (r *changeReader) fault(o changeWithValues, place string, err error) {
 	r.faults = append(r.faults, fmt.Sprintf("%s: %s: %s", o.Ref, place, err))
 }
 
 // groups adds an object to its groups.
-func (r *changeReader) groups(o changing) {
+func (r *changeReader) groups(o changeWithValues) {
 	for _, a := range annotationsAt(o.subject.body, KappChangeGroup) {
 		name := a.text
 		err := CheckGroupName(a.text)
@@ -132,13 +132,13 @@ func (r *changeReader) groups(o changing) {
 
 // bindingFault reports a placeholder without a value. It ignores an object that will be deleted,
 // since only its name may be known.
-func (r *changeReader) bindingFault(o changing, at Place, err error) {
+func (r *changeReader) bindingFault(o changeWithValues, at Place, err error) {
 	if !o.Deleting {
 		r.fault(o, at.String(), err)
 	}
 }
 
-func (r *changeReader) join(o changing, name string) {
+func (r *changeReader) join(o changeWithValues, name string) {
 	group := ChangeGroup{Name: name, deleting: o.Deleting}
 	r.names[name] = true
 	members := r.order.Members[group]
@@ -149,7 +149,7 @@ func (r *changeReader) join(o changing, name string) {
 }
 
 // rules adds the relations between an object and the groups that its rules name.
-func (r *changeReader) rules(o changing) {
+func (r *changeReader) rules(o changeWithValues) {
 	for _, a := range annotationsAt(o.subject.body, KappChangeRule) {
 		rule, err := ParseChangeRule(a.text)
 		if err == nil {
@@ -191,7 +191,7 @@ func (r *changeReader) rules(o changing) {
 
 // relate adds a relation if the rule applies to this kind of change. place is the start of a
 // warning. If it is empty, relate doesn't warn.
-func (r *changeReader) relate(o changing, rule ChangeRule, rel Relation, place string) {
+func (r *changeReader) relate(o changeWithValues, rule ChangeRule, rel Relation, place string) {
 	if !r.names[rule.Group] {
 		r.warn(o.Ref, place, rule, "no object is in that group")
 		return

@@ -59,7 +59,7 @@ func (r *Reader) acceptRepeated(key, first *Node, at *path) bool {
 		r.refuse(key, at, twice, first.Value, r.Line(first))
 		return false
 	}
-	r.doubt(key, at, twice+"; the last one is used", first.Value, r.Line(first))
+	r.warnAboutMistake(key, at, twice+"; the last one is used", first.Value, r.Line(first))
 	return true
 }
 
@@ -74,7 +74,7 @@ func (r *Reader) override(all *pairList, key *Node, merged []Pair, written map[s
 	}
 	slices.Sort(lost)
 	if len(lost) > 0 {
-		r.doubt(key, at, "the merge key << overrides %s, which is defined before it; put << first",
+		r.warnAboutMistake(key, at, "the merge key << overrides %s, which is defined before it; put << first",
 			strings.Join(lost, ", "))
 	}
 }
@@ -124,7 +124,7 @@ func (r *Reader) key(n *Node, at *path) *Node {
 	case target == n && text == n.Value && (r.Dialect.keepsKeys() || !isPlain(n) || classify(text) == textScalar):
 		return n
 	case text != target.Value && isPlain(target):
-		r.doubt(n, at, "the plain key %s is read as %q; quote it to keep it", target.Value, text)
+		r.warnAboutMistake(n, at, "the plain key %s is read as %q; quote it to keep it", target.Value, text)
 	}
 	return &Node{Kind: ScalarNode, Style: yaml.DoubleQuotedStyle, Value: text, Line: n.Line, Column: n.Column}
 }

@@ -60,8 +60,8 @@ func (r *Reader) refuse(n *Node, at *path, format string, args ...any) {
 	}
 }
 
-// doubt warns about YAML in an object that is valid but probably a mistake. Aliases don't repeat it.
-func (r *Reader) doubt(n *Node, at *path, format string, args ...any) {
+// warnAboutMistake warns about YAML in an object that is valid but probably a mistake. Aliases don't repeat it.
+func (r *Reader) warnAboutMistake(n *Node, at *path, format string, args ...any) {
 	if r.Dialect.hasObjects() && r.isFirstReport(n) {
 		r.Warn(n, at.String(), format, args...)
 	}

@@ -118,7 +118,7 @@ func (r *Reader) scalar(n *Node, at *path) any {
 	}
 	if _, isWord := boolWord(n); isWord {
 		// The warning doesn't contain the word, because it may be part of a secret.
-		r.doubt(n, at, "a plain y, n, yes, no, on or off is read as a boolean; quote it if it is a string")
+		r.warnAboutMistake(n, at, "a plain y, n, yes, no, on or off is read as a boolean; quote it if it is a string")
 	}
 	number, isNumber := value.(json.Number)
 	if !isNumber || !r.Dialect.hasObjects() {

@@ -43,7 +43,7 @@ func state(want api.State) func(*api.Application) string {
 }
 
 // good reports that a version is installed and healthy.
-func (w *world) good(name, version string) {
+func (w *testbed) good(name, version string) {
 	full := w.id + "." + name
 	w.store.SetVersion(full, version)
 	for _, t := range []status.Type{status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded, status.Configured, status.HooksProcessed, status.Scaled} {
@@ -52,13 +52,13 @@ func (w *world) good(name, version string) {
 	w.store.Commit(full, status.Applied{Version: version, Settings: map[string]any{"replicas": int64(2)}, URLs: []api.URL{{URL: "https://shop"}}})
 }
 
-func patch(w *world, o client.Object, text string) {
+func patch(w *testbed, o client.Object, text string) {
 	w.t.Helper()
 	require.NoError(w.t, w.client.Patch(w.t.Context(), o, client.RawPatch(types.MergePatchType, []byte(text))))
 }
 
 func TestApplicationInstallsAndUpdates(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.push(web, "v1.1.0", "")
@@ -116,7 +116,7 @@ func TestApplicationInstallsAndUpdates(t *testing.T) {
 }
 
 func TestAutomaticUpdateWaitsForSettingsThatFit(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.pushWithSchema(web, "v1.0.1", "", "type: object\nproperties: {replicas: {type: integer, minimum: 2}}\n")
@@ -138,7 +138,7 @@ func TestAutomaticUpdateWaitsForSettingsThatFit(t *testing.T) {
 }
 
 func TestMissingPackageIsReported(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	app := w.application("shop", web, "v1.0.0")
 	w.create(app)
@@ -174,7 +174,7 @@ func TestMissingPackageIsReported(t *testing.T) {
 }
 
 func TestFinalizerStaysUntilAllIsDeleted(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.repository()
@@ -207,7 +207,7 @@ func TestFinalizerStaysUntilAllIsDeleted(t *testing.T) {
 
 // TestRemovedFinalizerStillUninstalls: an Application is uninstalled even if a user removes its finalizer.
 func TestRemovedFinalizerStillUninstalls(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	app := w.application("shop", w.id+"-web", "v1.0.0")
 	w.create(app)
 	eventually(w, app, state(api.StatePending))
@@ -222,7 +222,7 @@ func TestRemovedFinalizerStillUninstalls(t *testing.T) {
 }
 
 func TestMaintenanceMetric(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	app := w.application("shop", w.id+"-web", "v1.0.0")
 	app.Spec.Maintenance = api.NoResourceReconciliation
 	w.create(app)
@@ -250,7 +250,7 @@ func TestMaintenanceMetric(t *testing.T) {
 }
 
 func TestFacts(t *testing.T) {
-	w := newWorld(t, func(o *Options) { o.PlatformVersion = "v1.70.0" })
+	w := newTestbed(t, func(o *Options) { o.PlatformVersion = "v1.70.0" })
 	last := func() (f ClusterInfo) {
 		w.runtime.locked(func() { f = w.runtime.clusterInfo[len(w.runtime.clusterInfo)-1] })
 		return f
@@ -316,7 +316,7 @@ func TestFactsArePolled(t *testing.T) {
 // TestHealthAndMetricsAreServed: the paths and names are those in the documentation.
 func TestHealthAndMetricsAreServed(t *testing.T) {
 	health, served := freeAddress(t), freeAddress(t)
-	w := newWorld(t, func(o *Options) {
+	w := newTestbed(t, func(o *Options) {
 		o.HealthAddress, o.MetricsAddress = health, served
 		o.Queues = func() queue.Dump {
 			return queue.Dump{Queues: map[string]queue.QueueDump{"demo.shop": {Tasks: []queue.TaskDump{{Name: "Run", Error: "no"}}}}}

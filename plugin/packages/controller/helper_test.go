@@ -97,9 +97,9 @@ func (s *stub) last(name string) (d Desired, ok bool) {
 	return d, ok
 }
 
-// world is a running controller on the control plane that the environment names, with its
+// testbed is a running controller on the control plane that the environment names, with its
 // own namespace and registry.
-type world struct {
+type testbed struct {
 	t       *testing.T
 	id      string
 	config  *rest.Config
@@ -112,14 +112,14 @@ type world struct {
 	ended   chan error
 }
 
-func newWorld(t *testing.T, change ...func(*Options)) *world {
+func newTestbed(t *testing.T, change ...func(*Options)) *testbed {
 	t.Helper()
 	w := prepareWorld(t)
 	w.stop = w.start(w.runtime, change...)
 	return w
 }
 
-func prepareWorld(t *testing.T) *world {
+func prepareWorld(t *testing.T) *testbed {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
@@ -129,7 +129,7 @@ func prepareWorld(t *testing.T) *world {
 	require.NoError(t, err)
 	scheme, err := newScheme()
 	require.NoError(t, err)
-	w := &world{t: t, id: fmt.Sprintf("ctl-%x", time.Now().UnixNano()), config: config, runtime: newStub(), temp: t.TempDir()}
+	w := &testbed{t: t, id: fmt.Sprintf("ctl-%x", time.Now().UnixNano()), config: config, runtime: newStub(), temp: t.TempDir()}
 	w.client, err = client.New(config, client.Options{Scheme: scheme})
 	require.NoError(t, err)
 	require.NoError(t, w.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.id}}))
@@ -141,7 +141,7 @@ func prepareWorld(t *testing.T) *world {
 }
 
 // cleanup deletes all objects, including those with finalizers.
-func (w *world) cleanup() {
+func (w *testbed) cleanup() {
 	ctx := context.WithoutCancel(w.t.Context())
 	apps := &api.ApplicationList{}
 	assert.NoError(w.t, w.client.List(ctx, apps, client.InNamespace(w.id)))
@@ -165,7 +165,7 @@ func (w *world) cleanup() {
 }
 
 // start starts a controller and returns a function that stops it.
-func (w *world) start(runtime Runtime, change ...func(*Options)) func() {
+func (w *testbed) start(runtime Runtime, change ...func(*Options)) func() {
 	w.t.Helper()
 	changes := &Changes{}
 	store := status.NewStore(clock.RealClock{}, changes.Changed)
@@ -208,16 +208,16 @@ func (w *world) start(runtime Runtime, change ...func(*Options)) func() {
 	return stop
 }
 
-func (w *world) root() registry.Reference {
+func (w *testbed) root() registry.Reference {
 	return registry.Reference{Host: w.host, Repository: "packages"}
 }
 
-func (w *world) push(name, version, more string) {
+func (w *testbed) push(name, version, more string) {
 	w.t.Helper()
 	w.pushWithSchema(name, version, more, "type: object\nproperties: {replicas: {type: integer, default: 1}}\n")
 }
 
-func (w *world) pushWithSchema(name, version, more, settings string) {
+func (w *testbed) pushWithSchema(name, version, more, settings string) {
 	w.t.Helper()
 	dir := w.t.TempDir()
 	require.NoError(w.t, os.MkdirAll(filepath.Join(dir, "openapi"), 0o755))
@@ -236,7 +236,7 @@ func (w *world) pushWithSchema(name, version, more, settings string) {
 }
 
 // tag pushes an empty artifact.
-func (w *world) tag(ref registry.Reference) {
+func (w *testbed) tag(ref registry.Reference) {
 	w.t.Helper()
 	c, err := registry.New(registry.Options{PlainHTTP: true})
 	require.NoError(w.t, err)
@@ -244,13 +244,13 @@ func (w *world) tag(ref registry.Reference) {
 	require.NoError(w.t, err)
 }
 
-func (w *world) create(o client.Object) {
+func (w *testbed) create(o client.Object) {
 	w.t.Helper()
 	require.NoError(w.t, w.client.Create(w.t.Context(), o))
 }
 
-// repository creates the PackageRepository of this world.
-func (w *world) repository() {
+// repository creates the PackageRepository of this testbed.
+func (w *testbed) repository() {
 	w.t.Helper()
 	w.create(&api.PackageRepository{
 		ObjectMeta: metav1.ObjectMeta{Name: w.id},
@@ -258,7 +258,7 @@ func (w *world) repository() {
 	})
 }
 
-func (w *world) application(name, packageName, version string) *api.Application {
+func (w *testbed) application(name, packageName, version string) *api.Application {
 	return &api.Application{
 		ObjectMeta: metav1.ObjectMeta{Namespace: w.id, Name: name},
 		Spec:       api.ApplicationSpec{PackageName: packageName, PackageVersion: version, PackageRepositoryName: w.id},
@@ -266,7 +266,7 @@ func (w *world) application(name, packageName, version string) *api.Application 
 }
 
 // eventually waits until check returns "". Otherwise check describes the unmet expectation.
-func eventually[T client.Object](w *world, o T, check func(T) string) T {
+func eventually[T client.Object](w *testbed, o T, check func(T) string) T {
 	w.t.Helper()
 	missing := "not found"
 	ok := assert.Eventually(w.t, func() bool {
@@ -281,7 +281,7 @@ func eventually[T client.Object](w *world, o T, check func(T) string) T {
 	return o
 }
 
-func (w *world) waitFor(what string, holds func() bool) {
+func (w *testbed) waitFor(what string, holds func() bool) {
 	w.t.Helper()
 	require.Eventually(w.t, holds, patience, 20*time.Millisecond, what)
 }
@@ -311,7 +311,7 @@ func labelled(repository string) client.MatchingLabels {
 }
 
 // forget deletes a repository with all its versions, even if they are in use.
-func (w *world) forget(p *api.PackageRepository) {
+func (w *testbed) forget(p *api.PackageRepository) {
 	ctx := context.WithoutCancel(w.t.Context())
 	versions := &api.ApplicationPackageVersionList{}
 	assert.NoError(w.t, w.client.List(ctx, versions, labelled(p.Name)))

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-func version(w *world, name, version string) *api.ApplicationPackageVersion {
+func version(w *testbed, name, version string) *api.ApplicationPackageVersion {
 	return &api.ApplicationPackageVersion{ObjectMeta: metav1.ObjectMeta{Name: api.VersionName(w.id, name, version)}}
 }
 
@@ -33,7 +33,7 @@ func succeeded(p *api.PackageRepository) string {
 }
 
 func TestRepositoryIsScanned(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	name := w.id + "-web"
 	w.push(name, "v1.0.0", "stage: Preview\nrequirements: {modules: {mandatory: [{name: ingress, constraint: '>= 1.2.0'}]}}\n")
 	w.push(name, "v1.1.0", "")
@@ -69,7 +69,7 @@ func TestRepositoryIsScanned(t *testing.T) {
 	assert.Equal(t, 2, o.Status.Packages.NewVersionsOverall)
 }
 
-func manual(w *world, name string, full bool) *api.PackageRepositoryOperation {
+func manual(w *testbed, name string, full bool) *api.PackageRepositoryOperation {
 	return &api.PackageRepositoryOperation{
 		ObjectMeta: metav1.ObjectMeta{Name: w.id + "-" + name},
 		Spec: api.PackageRepositoryOperationSpec{
@@ -86,7 +86,7 @@ func hasCompleted(o *api.PackageRepositoryOperation) string {
 }
 
 func TestOperations(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web, broken := w.id+"-web", w.id+"-broken"
 	w.push(web, "v1.0.0", "")
 	w.repository()
@@ -125,7 +125,7 @@ func TestOperations(t *testing.T) {
 // package and version may contain the separator. The second version is reported as an
 // error, and no Application gets the wrong one.
 func TestVersionNameCollisionIsReported(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.push("b-c", "v1.0.0", "")
 	w.push("b-c", "v1.1.0", "")
 	p := &api.PackageRepository{
@@ -164,7 +164,7 @@ func TestVersionNameCollisionIsReported(t *testing.T) {
 // TestUnreachableRegistryIsRetried: the error is reported and the scan is retried. A change
 // of the registry settings starts a full scan at once.
 func TestUnreachableRegistryIsRetried(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.create(&api.PackageRepository{
@@ -186,7 +186,7 @@ func TestUnreachableRegistryIsRetried(t *testing.T) {
 }
 
 func TestVersionWithoutMetadata(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.tag(w.root().Below(web).Below("version").WithTag("v1.1.0"))
@@ -206,7 +206,7 @@ func TestVersionWithoutMetadata(t *testing.T) {
 	})
 }
 
-func manualCreated(w *world, name string) *api.PackageRepositoryOperation {
+func manualCreated(w *testbed, name string) *api.PackageRepositoryOperation {
 	o := manual(w, name, true)
 	w.create(o)
 	return o
@@ -215,7 +215,7 @@ func manualCreated(w *world, name string) *api.PackageRepositoryOperation {
 // TestVersionsInUseAreNotDeleted: a version that is in use can't be deleted, nor can its
 // repository.
 func TestVersionsInUseAreNotDeleted(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
 	w.push(web, "v1.1.0", "")

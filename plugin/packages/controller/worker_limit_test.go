@@ -95,9 +95,9 @@ func (h hungPackages) Packages(context.Context) (repository.Offer, error) {
 }
 
 func TestHungRepositoryDoesNotBlockOthers(t *testing.T) {
-	var w *world
+	var w *testbed
 	var metadata, scans atomic.Int32
-	w = newWorld(t, func(o *Options) {
+	w = newTestbed(t, func(o *Options) {
 		open := o.Open
 		o.Open = func(spec api.RegistrySpec) (catalog.Catalog, error) {
 			switch spec.Repo {

@@ -41,7 +41,7 @@ func configMap(name, annotations string) string {
 }
 
 // fail runs an upgrade that must fail.
-func (w *world) fail(text string) (Outcome, error) {
+func (w *testbed) fail(text string) (Outcome, error) {
 	w.t.Helper()
 	out, err := w.service.Upgrade(w.t.Context(), w.request(text))
 	require.Error(w.t, err)
@@ -49,7 +49,7 @@ func (w *world) fail(text string) (Outcome, error) {
 }
 
 // failWhileWaiting runs an upgrade, and calls end whenever it reports a wait for a Job.
-func (w *world) failWhileWaiting(ctx context.Context, text string, end func()) (Outcome, error) {
+func (w *testbed) failWhileWaiting(ctx context.Context, text string, end func()) (Outcome, error) {
 	w.t.Helper()
 	r := w.request(text)
 	r.Progress = func(report api.Tracking) {
@@ -75,7 +75,7 @@ func jobOperations(report api.Tracking) []string {
 
 // TestTimeoutNamesUnfinishedObjects: the error names the object and its state.
 func TestTimeoutNamesUnfinishedObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := job("d8a-shop-migrate", "", neverStarts) +
 		configMap("d8a-shop-later", `werf.io/weight: "5"`)
 	out, err := w.failWhileWaiting(t.Context(), text, w.timeOutOnCall())
@@ -105,7 +105,7 @@ func TestTimeoutNamesUnfinishedObjects(t *testing.T) {
 // TestFieldsRemovedFromTemplatesAreRemoved: this includes fields that another tool wrote
 // from the same templates, such as kubectl apply without --server-side.
 func TestFieldsRemovedFromTemplatesAreRemoved(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	for _, o := range load(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}, annotations: {`+w.marks()+`}}, data: {a: "1", gone: "1"}}`) {
 		u := o.Unstructured()
 		u.SetNamespace(w.ns)
@@ -123,7 +123,7 @@ func TestFieldsRemovedFromTemplatesAreRemoved(t *testing.T) {
 // TestInterruptedReleaseIsFailed: the revision is marked as failed with the cause, even
 // though the context has ended.
 func TestInterruptedReleaseIsFailed(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	ctx, cancel := context.WithCancelCause(t.Context())
 	superseded := errors.New("update superseded")
 	_, err := w.failWhileWaiting(ctx, job("d8a-shop-migrate", "", neverStarts), func() { cancel(superseded) })
@@ -134,7 +134,7 @@ func TestInterruptedReleaseIsFailed(t *testing.T) {
 
 // TestInterruptedWaitIsNotCompleted: an unchanged object has no change to report, but it isn't ready.
 func TestInterruptedWaitIsNotCompleted(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := job("d8a-shop-migrate", "", neverStarts)
 	for _, want := range [][]string{{"create Completed", "track-readiness Canceled"}, {"track-readiness Canceled"}} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -145,7 +145,7 @@ func TestInterruptedWaitIsNotCompleted(t *testing.T) {
 
 // TestUnfinishedRevisionsBlockNothing: an upgrade continues after a crashed one.
 func TestUnfinishedRevisionsBlockNothing(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config + configMap("d8a-shop-old", ""))
 	crashed := *latest(w.history())
 	crashed.Number, crashed.Status = 2, common.StatusPendingUpgrade
@@ -169,7 +169,7 @@ func TestUnfinishedRevisionsBlockNothing(t *testing.T) {
 // TestHistoryLimitCountsFailedRevisions: ten revisions are kept, including failed ones. The
 // deployed one always stays.
 func TestHistoryLimitCountsFailedRevisions(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	for n := 2; n <= 11; n++ {
 		r := *latest(w.history())
@@ -189,7 +189,7 @@ func TestHistoryLimitCountsFailedRevisions(t *testing.T) {
 
 // TestPolicies covers objects that are kept, deleted or skipped.
 func TestPolicies(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	kept := configMap("d8a-shop-helm", "helm.sh/resource-policy: keep") +
 		configMap("d8a-shop-werf", "werf.io/resource-policy: 'skip-delete'") +
 		configMap("d8a-shop-anyone", "werf.io/ownership: anyone") +
@@ -220,7 +220,7 @@ func TestPolicies(t *testing.T) {
 
 // TestStagesAndHooks covers the stages of hooks, their weights and delete policies.
 func TestStagesAndHooks(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	hook := func(name, events, more string) string {
 		return job(name, "helm.sh/hook: '"+events+"'"+more, "")
 	}
@@ -266,7 +266,7 @@ func TestStagesAndHooks(t *testing.T) {
 // TestDeletionsComeLast: an object with the delete policy succeeded exists until everything
 // else is done.
 func TestDeletionsComeLast(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	seen := false
 	r := w.request(job("d8a-shop-task", "werf.io/delete-policy: succeeded", "") +
 		deployment("d8a-shop-web", "werf.io/deploy-dependency-task: 'state=ready,kind=Job'"))
@@ -288,7 +288,7 @@ func TestDeletionsComeLast(t *testing.T) {
 
 // TestHookThatNeedsALaterObject: the upgrade fails before it writes anything.
 func TestHookThatNeedsALaterObject(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	needs := strings.Replace(job("d8a-shop-before", "helm.sh/hook: pre-install", ""), "image: job}", "image: job, envFrom: [{configMapRef: {name: d8a-shop-config}}]}", 1)
 	_, err := w.fail(config + needs)
 	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
@@ -299,7 +299,7 @@ func TestHookThatNeedsALaterObject(t *testing.T) {
 
 // TestFailModes: an ignored failure causes a warning.
 func TestFailModes(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	broken := func(mode string) string {
 		return job("d8a-shop-task", "werf.io/fail-mode: "+mode, `standin.tazuna.dev/fail: "1"`)
 	}
@@ -322,7 +322,7 @@ func TestFailModes(t *testing.T) {
 // TestFinalizerHoldsUninstall: the uninstall times out and names the object and its
 // finalizer. The next call continues.
 func TestFinalizerHoldsUninstall(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, finalizers: [example.com/hold]}}`, "holder")
 	timeOut := w.timeOutOnCall()
@@ -345,7 +345,7 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 // TestDependencyAcrossStages: a dependency on an object of a later stage has no effect and
 // causes a warning. A higher weight is no obstacle.
 func TestDependencyAcrossStages(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	out := w.upgrade(configMap("d8a-shop-a", "werf.io/deploy-dependency-x: 'state=ready,kind=Job'") +
 		configMap("d8a-shop-b", "werf.io/deploy-dependency-x: 'state=present,name=d8a-shop-c'") + configMap("d8a-shop-c", "werf.io/weight: '3'") +
 		job("d8a-shop-after", "helm.sh/hook: post-install", ""))
@@ -357,7 +357,7 @@ func TestDependencyAcrossStages(t *testing.T) {
 // TestExternalDependency: several objects may depend on the same external object, and one
 // object on several.
 func TestExternalDependency(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	on := "db.external-dependency.werf.io/resource: 'configmaps.v1/db', cache.external-dependency.werf.io/resource: 'ConfigMap/cache'"
 	r := w.request(configMap("d8a-shop-a", on) + configMap("d8a-shop-b", on))
 	made := map[string]bool{}
@@ -388,7 +388,7 @@ func (h watchHook) Watch(ctx context.Context, m cluster.Mapping, namespace strin
 }
 
 func TestTimeoutNamesMissingExternalObject(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.service.Cluster = watchHook{w.client, w.timeOutOnCall()} // the watch starts after the object wasn't found
 	_, err := w.fail(configMap("d8a-shop-a", "no.external-dependency.werf.io/resource: 'secret/none'"))
 	require.ErrorContains(t, err, "waiting for external object secret/none")
@@ -398,7 +398,7 @@ func TestTimeoutNamesMissingExternalObject(t *testing.T) {
 // TestOnlyOwnManagersAreTakenOver: a field that is no longer in the templates is removed even
 // if Helm applied it first. Fields of other field managers stay.
 func TestOnlyOwnManagersAreTakenOver(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}, annotations: {`+w.marks()+`}}, data: {a: "1", gone: "1"}}`, "helm")
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config}, data: {foreign: "1"}}`, "operator")
 	w.upgrade(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}}, data: {a: "1", gone: "1"}}`)
@@ -410,7 +410,7 @@ func TestOnlyOwnManagersAreTakenOver(t *testing.T) {
 }
 
 func TestNullFieldsAreOmitted(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: null}, data: {a: "1", foo: null}}`
 	w.upgrade(text)
 	data, _, _ := unstructured.NestedStringMap(w.get("v1", "ConfigMap", "d8a-shop-config").Object, "data")
@@ -421,7 +421,7 @@ func TestNullFieldsAreOmitted(t *testing.T) {
 // TestOneInvalidLabelDropsNoOther: the error names the object, and no label is silently
 // dropped.
 func TestOneInvalidLabelDropsNoOther(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	_, err := w.fail(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {good: "1", bad: "not a label"}}, data: {}}`)
 	assert.ErrorContains(t, err, "ConfigMap "+w.ns+"/d8a-shop-config: ")
 	assert.ErrorContains(t, err, "label")
@@ -429,7 +429,7 @@ func TestOneInvalidLabelDropsNoOther(t *testing.T) {
 }
 
 func TestNoSecretInProgressAndErrors(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	secret := `{apiVersion: v1, kind: Secret, metadata: {name: d8a-shop-key, labels: {bad: "hunter22 is no label"}}, stringData: {password: hunter22}}`
 	_, err := w.fail(secret)
 	assert.NotContains(t, err.Error(), "hunter22")
@@ -439,7 +439,7 @@ func TestNoSecretInProgressAndErrors(t *testing.T) {
 
 // TestReplicasOnCreation: spec.replicas is set only when the object is created.
 func TestReplicasOnCreation(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := deployment("d8a-shop-web", "werf.io/replicas-on-creation: '2'")
 	replicas := func() int64 {
 		n, _, _ := unstructured.NestedInt64(w.get("apps/v1", "Deployment", "d8a-shop-web").Object, "spec", "replicas")
@@ -455,7 +455,7 @@ func TestReplicasOnCreation(t *testing.T) {
 // TestMaintenance: one apply adds the label, then nothing is applied. The release records
 // the maintenance.
 func TestMaintenance(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	r := w.request(strings.Replace(config, "packages.deckhouse.io/instance: shop", `packages.deckhouse.io/instance: shop, maintenance.deckhouse.io/no-resource-reconciliation: ""`, 1))
 	r.Maintenance = true
@@ -477,7 +477,7 @@ func TestMaintenance(t *testing.T) {
 
 // TestImmutable: a Job is recreated by default, other objects only if an annotation requests it.
 func TestImmutable(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(job("d8a-shop-task", "", ""))
 	before := w.get("batch/v1", "Job", "d8a-shop-task").GetUID()
 	w.upgrade(strings.Replace(job("d8a-shop-task", "", ""), "image: job", "image: job2", 1))
@@ -497,7 +497,7 @@ func TestImmutable(t *testing.T) {
 
 // TestForeignReleasesAreLeftAlone: the cleanup at the start ignores releases of others.
 func TestForeignReleasesAreLeftAlone(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	body, err := encode(&Revision{Namespace: w.ns, Name: w.ns + ".other", Number: 1, Status: common.StatusDeployed, Package: "x", Version: "1"}, 0)
 	require.NoError(t, err)
 	delete(body["metadata"].(map[string]any)["labels"].(map[string]any), api.AnnotationManagedBy)
@@ -513,7 +513,7 @@ func TestForeignReleasesAreLeftAlone(t *testing.T) {
 // TestReleaseOfHelm: an upgrade takes over a release of Helm. Its objects aren't recreated,
 // and removed ones are deleted. Helm can then manage the release again.
 func TestReleaseOfHelm(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	name, dir := w.ns+".shop", t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "templates"), 0o755))
 	write := func(file, text string) {
@@ -546,7 +546,7 @@ func TestReleaseOfHelm(t *testing.T) {
 // TestUnchangedObjectsDoNotBlockDeletions: an unchanged object that isn't ready doesn't block
 // deletions.
 func TestUnchangedObjectsDoNotBlockDeletions(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config + deployment("d8a-shop-web", ""))
 	w.make(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: d8a-shop-web}, spec: {template: {metadata: {annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}}}}`, "other-user")
 	out := w.upgrade(deployment("d8a-shop-web", ""))

@@ -39,7 +39,7 @@ func (c *otherKindsCounter) Collect(ctx context.Context, m cluster.Mapping, o cl
 
 func TestOnlyDevSendsRequestsForEffects(t *testing.T) {
 	const service = "{apiVersion: v1, kind: Service, metadata: {name: d8a-shop-web}, spec: {selector: {app: web}, ports: [{port: 80}]}}"
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(service)
 	counter := &otherKindsCounter{Cluster: w.client}
 	w.service.Cluster = counter

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// known is an object that a revision lists.
-type known struct {
+// listedObject is an object that a revision lists.
+type listedObject struct {
 	state.Entry
 	// protected is the reason why the object isn't deleted with the release, or "".
 	protected string
@@ -22,8 +22,8 @@ type known struct {
 
 // entries returns the objects that the revisions list. Only the deployed revision is sure
 // to show what was last applied. Later ones may have failed before they reached an object.
-func (s *Service) entries(ctx context.Context, id identity, revisions []*Revision) ([]known, []string, error) {
-	found := map[object.Ref]known{}
+func (s *Service) entries(ctx context.Context, id identity, revisions []*Revision) ([]listedObject, []string, error) {
+	found := map[object.Ref]listedObject{}
 	var order []object.Ref
 	var warnings []string
 	for _, r := range revisions {
@@ -56,7 +56,7 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 			found[o.Ref()] = e
 		}
 	}
-	out := make([]known, 0, len(order))
+	out := make([]listedObject, 0, len(order))
 	for _, ref := range order {
 		out = append(out, found[ref])
 	}
@@ -65,12 +65,12 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 
 // newKnownEntry converts an object of a revision. It returns a warning instead if the object's
 // annotations are invalid, and the object is left alone.
-func newKnownEntry(id identity, o object.Object, confirmed bool) (known, string) {
+func newKnownEntry(id identity, o object.Object, confirmed bool) (listedObject, string) {
 	rules, err := nelm.Read(o)
 	if err != nil {
-		return known{}, fmt.Sprintf("an object of an earlier revision is left alone, because its annotations are invalid: %v", err)
+		return listedObject{}, fmt.Sprintf("an object of an earlier revision is left alone, because its annotations are invalid: %v", err)
 	}
-	e := known{Entry: state.Entry{Key: state.KeyOf(id.name, o)}, protected: rules.Protected()}
+	e := listedObject{Entry: state.Entry{Key: state.KeyOf(id.name, o)}, protected: rules.Protected()}
 	if confirmed {
 		if hash, err := object.Hash(o.Body); err == nil {
 			e.ContentHash = hash
@@ -82,7 +82,7 @@ func newKnownEntry(id identity, o object.Object, confirmed bool) (known, string)
 
 // entriesFor returns the entries that a plan needs: those of desired objects, and those of
 // objects to delete. elsewhere are the objects of other stages.
-func entriesFor(all []known, desired, elsewhere map[object.Ref]bool) []state.Entry {
+func entriesFor(all []listedObject, desired, elsewhere map[object.Ref]bool) []state.Entry {
 	var out []state.Entry
 	for _, e := range all {
 		ref := e.Key.Ref()
@@ -94,8 +94,8 @@ func entriesFor(all []known, desired, elsewhere map[object.Ref]bool) []state.Ent
 }
 
 // listAbandoned returns the protected objects that the templates no longer have, for any action.
-func (a arranged) listAbandoned(all []known, elsewhere map[object.Ref]bool) []known {
-	return slice.Filter(all, func(e known) bool {
+func (a arranged) listAbandoned(all []listedObject, elsewhere map[object.Ref]bool) []listedObject {
+	return slice.Filter(all, func(e listedObject) bool {
 		ref := e.Key.Ref()
 		hasRef := func(p part) bool { return p.object.Ref() == ref }
 		return e.protected != "" && !elsewhere[ref] && !slices.ContainsFunc(a.parts, hasRef)

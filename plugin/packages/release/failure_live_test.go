@@ -14,7 +14,7 @@ import (
 )
 
 func TestCrashLoopFailsUnlessMoreFailuresAreAllowed(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	crashing := func(annotations, pod string) string {
 		return strings.Replace(deployment("d8a-shop-web", annotations), "metadata: {labels: {app: d8a-shop-web}}",
 			"metadata: {labels: {app: d8a-shop-web}, annotations: {"+pod+"}}", 1)
@@ -36,7 +36,7 @@ func TestJobsAndPodsFailAtTheFirstBackOff(t *testing.T) {
 		"Pod with a bad image": "{apiVersion: v1, kind: Pod, metadata: {name: d8a-shop-task, annotations: {" + badImage + "}}, spec: {containers: [{name: c, image: job}]}}",
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.make("{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}", "test") // a Pod needs it at once
 			_, err := w.fail(text)
 			assert.ErrorContains(t, err, "/d8a-shop-task: its containers have failed too often (failures: 1, allowed: 0)")
@@ -46,13 +46,13 @@ func TestJobsAndPodsFailAtTheFirstBackOff(t *testing.T) {
 
 // The first retry starts after 10 seconds, so the run sees the failed Pod while the Job still runs.
 func TestJobRetriesFailedPodsUpToItsBackoffLimit(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	_, err := w.fail(strings.Replace(job("d8a-shop-task", "", "standin.tazuna.dev/fail: '1'"), "backoffLimit: 0", "backoffLimit: 1", 1))
 	assert.ErrorContains(t, err, "BackoffLimitExceeded")
 }
 
 func TestNoActivityFailsBeforeTheTimeout(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	_, err := w.fail(job("d8a-shop-task", "werf.io/no-activity-timeout: 4s", neverStarts))
 	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-task: no activity for 4s")
 }
@@ -62,21 +62,21 @@ func TestActivityPostponesTheFailure(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		limit time.Duration
-		act   func(w *world, n int)
+		act   func(w *testbed, n int)
 	}{
-		"events": {6 * time.Second, func(w *world, n int) {
+		"events": {6 * time.Second, func(w *testbed, n int) {
 			w.make(fmt.Sprintf("{apiVersion: v1, kind: Event, metadata: {name: step-%d}, reason: Step, lastTimestamp: %q, involvedObject: {namespace: %s, uid: %q}}",
 				n, time.Now().UTC().Format(time.RFC3339), w.ns, w.get("batch/v1", "Job", "d8a-shop-task").GetUID()), "test")
 		}},
 		// Pods are listed every 10 seconds.
-		"updates of Pods": {15 * time.Second, func(w *world, n int) {
+		"updates of Pods": {15 * time.Second, func(w *testbed, n int) {
 			for _, name := range w.podNames() {
 				w.make(fmt.Sprintf("{apiVersion: v1, kind: Pod, metadata: {name: %s, annotations: {step: '%d'}}}", name, n), "test")
 			}
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			request := w.request(job("d8a-shop-task", "werf.io/no-activity-timeout: "+c.limit.String(), neverStarts))
 			ended := make(chan error, 1)
 			go func() {
@@ -97,7 +97,7 @@ func TestActivityPostponesTheFailure(t *testing.T) {
 	}
 }
 
-func (w *world) podNames() []string {
+func (w *testbed) podNames() []string {
 	pods, err := w.client.List(w.t.Context(), w.mapping("v1", "Pod"), cluster.ListOptions{Namespace: w.ns})
 	require.NoError(w.t, err)
 	var names []string
@@ -107,8 +107,8 @@ func (w *world) podNames() []string {
 	return names
 }
 
-func TestGiverReturnsIfItsTakerFails(t *testing.T) {
-	w := newWorld(t)
+func TestCurrentHolderReturnsIfItsNextHolderFails(t *testing.T) {
+	w := newTestbed(t)
 	const service = "{apiVersion: v1, kind: Service, metadata: {name: d8a-shop-%s}, spec: {type: %s, ports: [{port: 80, nodePort: 30063}]}}"
 	w.upgrade(fmt.Sprintf(service, "old", "NodePort"))
 	before := w.get("v1", "Service", "d8a-shop-old").GetUID()

@@ -12,7 +12,7 @@ import (
 )
 
 // marks returns the annotations of the release as YAML.
-func (w *world) marks() string {
+func (w *testbed) marks() string {
 	return fmt.Sprintf("%s: %s.shop, %s: %[2]s", helm.ReleaseNameAnnotation, w.ns, helm.ReleaseNamespaceAnnotation)
 }
 
@@ -26,7 +26,7 @@ func TestObjectsOfOthersAreRefusedAndKept(t *testing.T) {
 		"shared and replaced": {"", "werf.io/ownership: anyone, werf.io/delete-policy: before-creation", "doesn't belong"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.upgrade(config)
 			w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: fixed, "+c.live+"}, data: {a: theirs}}", "user")
 			before := w.get("v1", "ConfigMap", "fixed")
@@ -40,7 +40,7 @@ func TestObjectsOfOthersAreRefusedAndKept(t *testing.T) {
 }
 
 func TestAnnotationsHandAnObjectOver(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make(configMap("fixed", w.marks()), "user")
 	w.upgrade(configMap("fixed", ""))
 	w.uninstall()
@@ -48,7 +48,7 @@ func TestAnnotationsHandAnObjectOver(t *testing.T) {
 }
 
 func TestOneOfTwoConcurrentApplicationsGetsAName(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	instances, errs := []string{"one", "two"}, make([]error, 2)
 	var both sync.WaitGroup
 	for i, instance := range instances {

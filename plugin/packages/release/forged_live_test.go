@@ -22,7 +22,7 @@ import (
 
 // forge writes a revision like a user with write access to Secrets in the namespace.
 // Revisions from before signing was introduced have the same format.
-func (w *world) forge(number int, status common.Status, r Request) {
+func (w *testbed) forge(number int, status common.Status, r Request) {
 	w.t.Helper()
 	sum, err := r.Checksum()
 	require.NoError(w.t, err)
@@ -37,7 +37,7 @@ func (w *world) forge(number int, status common.Status, r Request) {
 }
 
 // old creates a release without signatures.
-func (w *world) old(text string) {
+func (w *testbed) old(text string) {
 	w.t.Helper()
 	unsigned := &Service{Cluster: w.client}
 	_, err := unsigned.Upgrade(w.t.Context(), w.request(text))
@@ -49,7 +49,7 @@ func (w *world) old(text string) {
 }
 
 // entered reports whether the index has an entry for the release.
-func (w *world) entered() bool {
+func (w *testbed) entered() bool {
 	w.t.Helper()
 	index, err := w.client.Get(w.t.Context(), secrets(), w.ns, IndexName)
 	require.NoError(w.t, err)
@@ -60,7 +60,7 @@ func (w *world) entered() bool {
 
 // TestUnsignedRecordThatIsUpToDateIsSigned: no object is changed and no revision added.
 func TestUnsignedRecordThatIsUpToDateIsSigned(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	text := config + job("d8a-shop-goodbye", "helm.sh/hook: pre-delete", "")
 	w.old(text)
 	before := w.get("v1", "ConfigMap", "d8a-shop-config")
@@ -81,7 +81,7 @@ func TestUnsignedRecordThatIsUpToDateIsSigned(t *testing.T) {
 // TestUnsignedRecordIsUpgraded: objects that are no longer in the templates are deleted.
 // Listed objects without the release's annotations stay.
 func TestUnsignedRecordIsUpgraded(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.old(config + configMap("d8a-shop-old", ""))
 	w.make(configMap("foreign", ""), "other-user")
 	w.forge(1, common.StatusDeployed, w.request(config+configMap("d8a-shop-old", "")+configMap("foreign", "")))
@@ -97,7 +97,7 @@ func TestUnsignedRecordIsUpgraded(t *testing.T) {
 // TestUnsignedRecordWithOtherObjectsIsUpgraded: a forged record can't prevent an upgrade by claiming
 // to be up to date.
 func TestUnsignedRecordWithOtherObjectsIsUpgraded(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.old(config)
 	forged := w.request(config)
 	sum, err := forged.Checksum()
@@ -120,7 +120,7 @@ func TestForgedRevisionTouchesNothing(t *testing.T) {
 	}
 	for name, signed := range map[string]bool{"unsigned release": false, "signed release": true} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			target := w.ns + "-other"
 			w.make("{apiVersion: v1, kind: Namespace, metadata: {name: "+target+"}}", "test")
 			t.Cleanup(func() {
@@ -181,7 +181,7 @@ func TestForgedRevisionTouchesNothing(t *testing.T) {
 // TestProvenRevisionStaysInItsNamespace: the limit also applies to revisions that this
 // program wrote.
 func TestProvenRevisionStaysInItsNamespace(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	r := w.record()
 	last := *latest(r.revisions)
@@ -203,7 +203,7 @@ func TestProvenRevisionStaysInItsNamespace(t *testing.T) {
 // TestReleaseSurvivesADeletedRecord: the release continues from the annotations of the live objects. An
 // unsigned revision can't replace the deleted ones.
 func TestReleaseSurvivesADeletedRecord(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	lose := func() {
 		for _, r := range w.history() {
 			if r.stored != nil {
@@ -231,7 +231,7 @@ func TestReleaseSurvivesADeletedRecord(t *testing.T) {
 // TestEarlierStateOfTheRecord: a user can't prevent an upgrade by restoring an old copy of
 // the record.
 func TestEarlierStateOfTheRecord(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	copied := latest(w.history()).stored.DeepCopy()
 	copied.SetResourceVersion("")
@@ -250,7 +250,7 @@ func TestEarlierStateOfTheRecord(t *testing.T) {
 }
 
 func TestUnreadableRevisionBlocksNothing(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.old(config)
 	w.forge(2, common.StatusDeployed, w.request(config))
 	secret, err := w.client.Get(t.Context(), secrets(), w.ns, secretName(w.ns+".shop", 2))
@@ -267,7 +267,7 @@ func TestUnreadableRevisionBlocksNothing(t *testing.T) {
 // TestControllersShareOneKey: this includes controllers that create the key at the same
 // time.
 func TestControllersShareOneKey(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	var all sync.WaitGroup
 	for range 5 {
 		all.Go(func() { assert.NoError(t, (&Service{Cluster: w.client}).PrepareKey(t.Context(), w.ns)) })
@@ -297,7 +297,7 @@ func TestCopiedAnnotationsDoNotConferOwnership(t *testing.T) {
 // TestTakenNamesBlockNothing: a user with write access to Secrets takes the names of the
 // next revisions and makes a revision immutable.
 func TestTakenNamesBlockNothing(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	for n := 2; n <= 3; n++ {
 		w.make("{apiVersion: v1, kind: Secret, metadata: {name: "+secretName(w.ns+".shop", n)+"}}", "user")
@@ -314,7 +314,7 @@ func TestTakenNamesBlockNothing(t *testing.T) {
 // TestDeletedKindHidesNoObjects: another user may delete a definition while the objects of a
 // release are searched.
 func TestDeletedKindHidesNoObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	maps := w.mapping("v1", "ConfigMap")
 	boats := maps

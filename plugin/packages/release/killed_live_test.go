@@ -89,7 +89,7 @@ func (m *mortal) Remove(ctx context.Context, k cluster.Mapping, namespace, name 
 
 // kill runs work with a service that is killed at a write. It returns false if the work
 // ended before that.
-func (w *world) kill(at int64, behind bool, work func(ctx context.Context, s *Service) error) bool {
+func (w *testbed) kill(at int64, behind bool, work func(ctx context.Context, s *Service) error) bool {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	defer cancel()
 	m := &mortal{Cluster: w.client, at: at, behind: behind, die: cancel}
@@ -105,7 +105,7 @@ func (w *world) kill(at int64, behind bool, work func(ctx context.Context, s *Se
 // TestKilledAtAnyWrite kills an installation, an upgrade or an uninstall. The next call
 // must complete the work, and an uninstall must delete everything that any of them created.
 func TestKilledAtAnyWrite(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	first := configMap("d8a-shop-a", "") + configMap("d8a-shop-b", "")
 	second := configMap("d8a-shop-b", "x: word") + configMap("d8a-shop-c", "")
 	third := configMap("d8a-shop-d", "")
@@ -149,7 +149,7 @@ func TestKilledAtAnyWrite(t *testing.T) {
 }
 
 func TestRepeatedUpgradeLeavesOneDeployedRevision(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(configMap("d8a-shop-a", ""))
 	for at := range int64(30) {
 		text := configMap("d8a-shop-a", fmt.Sprintf("x: step-%d", at))
@@ -167,7 +167,7 @@ func TestRepeatedUpgradeLeavesOneDeployedRevision(t *testing.T) {
 }
 
 // configMaps lists the ConfigMaps of the application.
-func (w *world) configMaps() string {
+func (w *testbed) configMaps() string {
 	list, err := w.client.List(w.t.Context(), w.mapping("v1", "ConfigMap"), cluster.ListOptions{Namespace: w.ns})
 	require.NoError(w.t, err)
 	out := ""

@@ -33,8 +33,8 @@ import (
 // test/controlplane. TAZUNA_TEST_KUBECONFIG names its kubeconfig. Each test has its own
 // namespace.
 
-// world is the environment of one test in the cluster.
-type world struct {
+// testbed is the environment of one test in the cluster.
+type testbed struct {
 	t       *testing.T
 	client  *cluster.Client
 	service *Service
@@ -44,7 +44,7 @@ type world struct {
 	reports []api.Tracking
 }
 
-func newWorld(t *testing.T) *world {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
@@ -56,7 +56,7 @@ func newWorld(t *testing.T) *world {
 	flags.KubeConfig, flags.CacheDir = &file, &cache
 	client, err := cluster.Connect(cluster.Options{Getter: flags, FieldManager: fieldManager, CacheDir: cache})
 	require.NoError(t, err)
-	w := &world{t: t, client: client, ns: fmt.Sprintf("rel-%x", rand.Uint32())}
+	w := &testbed{t: t, client: client, ns: fmt.Sprintf("rel-%x", rand.Uint32())}
 	w.service = &Service{Cluster: client, Limit: 2 * time.Minute, ProgressEvery: time.Millisecond}
 	w.service.KeyNamespace = w.ns
 	w.make(fmt.Sprintf("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}", w.ns), "test")
@@ -70,13 +70,13 @@ func newWorld(t *testing.T) *world {
 
 // timeOutOnCall returns a function that uses up the time limit of the service. Only its first call
 // has an effect.
-func (w *world) timeOutOnCall() func() {
+func (w *testbed) timeOutOnCall() func() {
 	c := fixture.RunningClock(w.t.Context())
 	w.service.Clock = c
 	return sync.OnceFunc(func() { c.Step(w.service.Limit) })
 }
 
-func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
+func (w *testbed) mapping(apiVersion, kind string) cluster.Mapping {
 	gv, err := schema.ParseGroupVersion(apiVersion)
 	require.NoError(w.t, err)
 	m, err := w.client.Mapping(context.WithoutCancel(w.t.Context()), schema.GroupKind{Group: gv.Group, Kind: kind}, gv.Version)
@@ -85,7 +85,7 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 }
 
 // make creates objects outside the release.
-func (w *world) make(text, manager string) {
+func (w *testbed) make(text, manager string) {
 	w.t.Helper()
 	for _, o := range load(w.t, text) {
 		m := w.mapping(o.GVK().GroupVersion().String(), o.GVK().Kind)
@@ -99,7 +99,7 @@ func (w *world) make(text, manager string) {
 }
 
 // get returns an object, or nil if it doesn't exist.
-func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
+func (w *testbed) get(apiVersion, kind, name string) *unstructured.Unstructured {
 	w.t.Helper()
 	u, err := w.client.Get(w.t.Context(), w.mapping(apiVersion, kind), w.ns, name)
 	if apierrors.IsNotFound(err) {
@@ -109,7 +109,7 @@ func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
 	return u
 }
 
-func (w *world) delete(apiVersion, kind, name string) {
+func (w *testbed) delete(apiVersion, kind, name string) {
 	w.t.Helper()
 	require.NoError(w.t, w.client.Delete(w.t.Context(), w.mapping(apiVersion, kind), w.ns, name, cluster.DeleteOptions{}))
 	require.Eventually(w.t, func() bool { return w.get(apiVersion, kind, name) == nil }, 30*time.Second, 50*time.Millisecond)
@@ -123,7 +123,7 @@ func load(t *testing.T, text string) []object.Object {
 }
 
 // request returns a request with rendered objects. Documents with helm.sh/hook are hooks.
-func (w *world) request(text string) Request {
+func (w *testbed) request(text string) Request {
 	r := Request{Namespace: w.ns, Instance: "shop", Package: "store", Version: "v1.0.0"}
 	r.Progress = func(t api.Tracking) {
 		w.mu.Lock()
@@ -152,20 +152,20 @@ func (w *world) request(text string) Request {
 	return r
 }
 
-func (w *world) upgrade(text string) Outcome {
+func (w *testbed) upgrade(text string) Outcome {
 	w.t.Helper()
 	out, err := w.service.Upgrade(w.t.Context(), w.request(text))
 	require.NoError(w.t, err)
 	return out
 }
 
-func (w *world) uninstall() {
+func (w *testbed) uninstall() {
 	w.t.Helper()
 	require.NoError(w.t, w.service.Uninstall(w.t.Context(), w.ns, "shop", nil))
 }
 
 // record reads the complete record.
-func (w *world) record() *record {
+func (w *testbed) record() *record {
 	w.t.Helper()
 	r, err := w.service.record(w.t.Context(), identity{w.ns, "shop", w.ns + ".shop"})
 	require.NoError(w.t, err)
@@ -177,13 +177,13 @@ func (w *world) record() *record {
 	return r
 }
 
-func (w *world) history() []*Revision {
+func (w *testbed) history() []*Revision {
 	w.t.Helper()
 	return w.record().revisions
 }
 
 // mark changes the status of the newest revision.
-func (w *world) mark(status common.Status) {
+func (w *testbed) mark(status common.Status) {
 	w.t.Helper()
 	r := w.record()
 	require.NoError(w.t, r.setStatus(w.t.Context(), latest(r.revisions), status, "x"))
@@ -199,7 +199,7 @@ func standing(history []*Revision) string {
 }
 
 // helm runs the real helm, if it is installed.
-func (w *world) helm(args ...string) string {
+func (w *testbed) helm(args ...string) string {
 	w.t.Helper()
 	bin := os.Getenv("TAZUNA_TEST_BIN")
 	if bin == "" {
@@ -236,7 +236,7 @@ spec:
 
 // TestHelmReadsReleases: the real helm can read the records.
 func TestHelmReadsReleases(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	out := w.upgrade(config + deployment("d8a-shop-web", ""))
 	assert.True(t, out.Upgraded)
 	assert.Equal(t, "first installation", out.Why)
@@ -269,7 +269,7 @@ func TestHelmReadsReleases(t *testing.T) {
 // TestUpgradeOnlyIfNeeded: an upgrade runs for the first installation, after a failed one,
 // and for changed or missing objects. Drifted fields alone don't cause one.
 func TestUpgradeOnlyIfNeeded(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.upgrade(config)
 	out := w.upgrade(config)
 	assert.False(t, out.Upgraded)

@@ -64,14 +64,14 @@ func (s *spy) Watch(ctx context.Context, m cluster.Mapping, namespace string, o 
 }
 
 // newLeader returns a service that has read the index.
-func (w *world) newLeader(c Cluster) *Service {
+func (w *testbed) newLeader(c Cluster) *Service {
 	s := &Service{Cluster: c}
 	require.NoError(w.t, s.PrepareKey(w.t.Context(), w.ns))
 	return s
 }
 
 func TestRunsReadNothingOfOtherApplications(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	upgrade := func(s *Service, instance, text string) Outcome {
 		r := w.request(strings.ReplaceAll(text, "d8a-shop", "d8a-"+instance))
 		r.Instance = instance
@@ -104,7 +104,7 @@ func TestRunsReadNothingOfOtherApplications(t *testing.T) {
 }
 
 func TestConcurrentEntriesCauseNoConflict(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	seen := &spy{Cluster: w.client}
 	index := w.newLeader(seen).index
 	before := seen.gets
@@ -127,22 +127,22 @@ func TestConcurrentEntriesCauseNoConflict(t *testing.T) {
 
 func TestLeaderNoticesChangesOfTheIndexAtItsNextPatch(t *testing.T) {
 	t.Parallel()
-	deleteIndex := func(w *world) { w.delete("v1", "Secret", IndexName) }
+	deleteIndex := func(w *testbed) { w.delete("v1", "Secret", IndexName) }
 	for name, c := range map[string]struct {
-		change func(w *world)
+		change func(w *testbed)
 		want   string
 	}{
-		"another release": {change: func(w *world) {
+		"another release": {change: func(w *testbed) {
 			w.make("{apiVersion: v1, kind: Secret, metadata: {name: "+IndexName+"}, stringData: {demo.blog: 1 e}}", "other")
 		}},
-		"the same release": {want: errTaken.Error(), change: func(w *world) {
+		"the same release": {want: errTaken.Error(), change: func(w *testbed) {
 			w.make("{apiVersion: v1, kind: Secret, metadata: {name: "+IndexName+"}, stringData: {"+w.ns+".shop: 7 e}}", "other")
 		}},
 		"a deleted Secret": {want: "not found", change: deleteIndex},
-		"a new key":        {want: "the signing key was replaced", change: func(w *world) { deleteIndex(w); w.newLeader(w.client) }},
+		"a new key":        {want: "the signing key was replaced", change: func(w *testbed) { deleteIndex(w); w.newLeader(w.client) }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.upgrade(config)
 			c.change(w)
 			changed := strings.Replace(config, `"1"`, `"2"`, 1)
@@ -159,7 +159,7 @@ func TestLeaderNoticesChangesOfTheIndexAtItsNextPatch(t *testing.T) {
 
 // docs/packages/controller.md states the number. The name of a release is a label, so it has at most 63 bytes.
 func TestIndexHoldsTheDocumentedNumberOfReleases(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	data := map[string]any{keyData: base64.StdEncoding.EncodeToString(make([]byte, keySize))}
 	for i := range 15_000 - 1 {
 		data[fmt.Sprintf("demo.%058d", i)] = base64.StdEncoding.EncodeToString([]byte("99999 0123456789abcdef"))

@@ -79,7 +79,7 @@ type upgrade struct {
 	// keptClaims and deletedClaims are the results of spareData, which also adds to spared.
 	keptClaims, deletedClaims []string
 	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
-	abandoned []known
+	abandoned []listedObject
 	// isPreview means that nothing is applied.
 	isPreview bool
 }

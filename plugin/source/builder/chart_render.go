@@ -132,12 +132,12 @@ func (b Builder) releaseNamespace(r release) string {
 }
 
 // toContent converts the result of a release. It sets the release's namespace as the
-// Home of every object.
+// DefaultNamespace of every object.
 func (b Builder) toContent(r release, result *chart.Result) content {
 	var all content
 	all.Objects, all.Warnings = keepLastCopies(slices.Concat(result.CRDs, result.Objects), b.releaseNamespace(r))
 	for i := range all.Objects {
-		all.Objects[i].Home = r.namespace
+		all.Objects[i].DefaultNamespace = r.namespace
 	}
 	all.Warnings = slices.Concat(result.Warnings, all.Warnings)
 	if b.Cluster == nil && len(result.Lookups) > 0 {
@@ -147,7 +147,7 @@ func (b Builder) toContent(r release, result *chart.Result) content {
 	}
 	hooks := slices.Clone(result.Hooks)
 	for i := range hooks {
-		hooks[i].Object.Home = r.namespace
+		hooks[i].Object.DefaultNamespace = r.namespace
 	}
 	of := Release{Name: r.name, Namespace: r.namespace, Hooks: hooks, Notes: result.Notes, SkipsCRDs: result.OmitsCRDs}
 	for _, o := range result.CRDs {
@@ -158,7 +158,7 @@ func (b Builder) toContent(r release, result *chart.Result) content {
 	for _, o := range all.Objects {
 		ref := o.Ref()
 		if ref.Namespace == "" {
-			ref.Namespace = o.Home
+			ref.Namespace = o.DefaultNamespace
 		}
 		of.Objects = append(of.Objects, ref)
 	}

@@ -72,7 +72,7 @@ func (f *finisher) checkUnique(r *Result, o object.Object) {
 func identify(o object.Object) object.Ref {
 	ref := o.Ref()
 	if o.ScopeUnknown {
-		ref.Namespace = o.Home
+		ref.Namespace = o.DefaultNamespace
 	}
 	return ref
 }

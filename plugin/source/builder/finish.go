@@ -27,7 +27,7 @@ type Scoper interface {
 // kinds that another manifest uses.
 //
 // A namespaced object without a namespace gets the first of these that isn't empty: its
-// Home, the DefaultNamespace of its Result, defaultNamespace. A cluster-scoped object
+// own DefaultNamespace, that of its Result, defaultNamespace. A cluster-scoped object
 // loses its namespace, with a warning. An object of unknown scope stays unchanged. CRDs
 // among the objects take precedence over s. s may be nil.
 //
@@ -110,11 +110,11 @@ func (f *finisher) withNamespace(r *Result, o object.Object) (object.Object, err
 	case !known:
 		o.ScopeUnknown = f.scopes.other == (Builtin{}) && o.Namespace() == ""
 		if o.ScopeUnknown {
-			o.Home = cmp.Or(o.Home, r.DefaultNamespace)
+			o.DefaultNamespace = cmp.Or(o.DefaultNamespace, r.DefaultNamespace)
 		}
 		return o, nil
-	case namespaced && o.Namespace() == "" && o.Home != "":
-		return withNamespace(o, o.Home), nil
+	case namespaced && o.Namespace() == "" && o.DefaultNamespace != "":
+		return withNamespace(o, o.DefaultNamespace), nil
 	case namespaced && o.Namespace() == "" && r.DefaultNamespace != "":
 		return withNamespace(o, r.DefaultNamespace), nil
 	case !namespaced && o.Namespace() != "":

@@ -30,7 +30,7 @@ func (c content) listSecretValues() secretValues {
 	for _, o := range objects {
 		if object.IsSecret(o.Body) {
 			ref := o.Ref()
-			ref.Namespace = cmp.Or(ref.Namespace, o.Home)
+			ref.Namespace = cmp.Or(ref.Namespace, o.DefaultNamespace)
 			data, _ := object.FoldStringData(o.Body)["data"].(map[string]any)
 			all[ref] = maps.Clone(data)
 		}

@@ -22,7 +22,7 @@ func Copy(ctx context.Context, client state.Client, from, to *state.Record) erro
 		err = destination.replace(ctx, own)
 	}
 	if err != nil {
-		return fmt.Errorf("copying the history to Secret %s/%s: %w", to.Home, destination.name(0), err)
+		return fmt.Errorf("copying the history to Secret %s/%s: %w", to.RecordNamespace, destination.name(0), err)
 	}
 	return nil
 }

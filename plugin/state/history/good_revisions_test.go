@@ -24,7 +24,7 @@ func TestGoodRevisionThatIsLiveAgain(t *testing.T) {
 		"failed with the same objects":    {Failed, good, good, false},
 		"interrupted":                     {Interrupted, bad, good, false},
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.apply(Done, good)
 		w.apply(c.result, c.written)
 		h := w.read()
@@ -35,7 +35,7 @@ func TestGoodRevisionThatIsLiveAgain(t *testing.T) {
 }
 
 func TestReplacementOutlivesItsRevision(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.MaxRevisions = 2
 	body := configMap("a", nil)
 	replaced := []object.Ref{object.RefOf(body)}
@@ -48,7 +48,7 @@ func TestReplacementOutlivesItsRevision(t *testing.T) {
 }
 
 func TestRejectedRunsLeaveGoodRevisionsInTheHistory(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.MaxRevisions = 3
 	first := configMap("a", map[string]any{"v": "first"})
 	w.apply(Done, first)

@@ -20,7 +20,7 @@ func TestSensitiveAnnotationHidesEarlierRevisions(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.apply(Done, configMap("a-ver-1", map[string]any{"password": "clear-word"}), settings("public"))
 			marked := unstructured.Unstructured{Object: configMap(test.newName, map[string]any{"password": "other"})}
 			marked.SetAnnotations(map[string]string{test.annotation: test.value})
@@ -34,7 +34,7 @@ func TestSensitiveAnnotationHidesEarlierRevisions(t *testing.T) {
 }
 
 func TestEarlierHashesDoNotSpread(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.Hasher.Secrets = mask.NewSecrets("old-value", "same-value")
 	w.apply(Done, configMap("a", map[string]any{"changed": "old-value", "same": "same-value"}))
 	w.options.Hasher.Secrets = nil
@@ -52,7 +52,7 @@ func TestEarlierHashesDoNotSpread(t *testing.T) {
 
 // Commit 2e9a56af has adopted a Helm release with the image r.example/shop/web:1, and deployed the tags 2 and 3.
 func TestNextApplyRepairsAHashedImageFromTheRecord(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.load("testdata/hashed-images-2e9a56af.json", "shop")
 	w.apply(Done, settings("next"))
 

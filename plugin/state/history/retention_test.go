@@ -12,7 +12,7 @@ import (
 )
 
 func TestFullHistoryKeepsTheLastRunThatSucceededAsAWhole(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.MaxRevisions = 3
 	w.apply(Done, settings("first"))
 	w.apply(Done, settings("good"))
@@ -26,7 +26,7 @@ func TestFullHistoryKeepsTheLastRunThatSucceededAsAWhole(t *testing.T) {
 }
 
 func TestFailedRevisionInheritsFromDroppedOnes(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.MaxRevisions = 2
 	w.apply(Done, settings("good"))
 	refs := []object.Ref{{Kind: "Service", Name: "new"}}
@@ -41,7 +41,7 @@ func TestFailedRevisionInheritsFromDroppedOnes(t *testing.T) {
 }
 
 func TestFullHistoryKeepsTheFailedRevisionThatTheLastRollbackLeft(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.options.MaxRevisions = 4
 	w.apply(Done, settings("first"))
 	w.apply(Done, settings("good"))

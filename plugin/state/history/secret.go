@@ -85,7 +85,7 @@ func (s *secret) read(ctx context.Context) (*History, error) {
 		h, err = own.toHistory(s.record)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the history in Secret %s/%s: %w", s.record.Home.String(), s.name(0), err)
+		return nil, fmt.Errorf("reading the history in Secret %s/%s: %w", s.record.RecordNamespace.String(), s.name(0), err)
 	}
 	return h, nil
 }
@@ -152,7 +152,7 @@ func (s *secret) fetch(ctx context.Context) (err error) {
 
 // get returns nil for a missing Secret, and an error for one that isn't part of this history.
 func (s *secret) get(ctx context.Context, part int) (*unstructured.Unstructured, error) {
-	u, err := s.client.Get(ctx, secrets(), s.record.Home.String(), s.name(part))
+	u, err := s.client.Get(ctx, secrets(), s.record.RecordNamespace.String(), s.name(part))
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, nil
@@ -236,7 +236,7 @@ func (s *secret) put(
 ) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": state.HistoryType,
-		"metadata": map[string]any{"name": s.name(part), "namespace": s.record.Home.String()},
+		"metadata": map[string]any{"name": s.name(part), "namespace": s.record.RecordNamespace.String()},
 		"data":     map[string]any{dataKey: base64.StdEncoding.EncodeToString(data)},
 	}}
 	if annotations == nil {
@@ -287,7 +287,7 @@ func (s *secret) delete(ctx context.Context) error {
 }
 
 func (s *secret) deletePart(ctx context.Context, part int) error {
-	err := s.client.Delete(ctx, secrets(), s.record.Home.String(), s.name(part), cluster.DeleteOptions{})
+	err := s.client.Delete(ctx, secrets(), s.record.RecordNamespace.String(), s.name(part), cluster.DeleteOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

@@ -86,8 +86,8 @@ func (s *server) Delete(_ context.Context, _ cluster.Mapping, _, name string, _ 
 	return err
 }
 
-// world is a manifest with its record. It implements LockedRecord.
-type world struct {
+// testbed is a manifest with its record. It implements LockedRecord.
+type testbed struct {
 	t       *testing.T
 	server  *server
 	options Options
@@ -96,23 +96,23 @@ type world struct {
 	current []state.Entry
 }
 
-func newWorld(t *testing.T) *world {
-	return &world{
+func newTestbed(t *testing.T) *testbed {
+	return &testbed{
 		t: t, server: &server{objects: map[string]*unstructured.Unstructured{}}, saved: &state.Record{Manifest: "shop"},
 		options: Options{Marks: Marks{Hasher: mask.Hasher{Key: bytes.Repeat([]byte{7}, 32)}}},
 	}
 }
 
-func (w *world) Record() *state.Record      { return w.saved }
-func (w *world) Entries() []state.Entry     { return w.current }
-func (w *world) Hold(context.Context) error { return nil }
+func (w *testbed) Record() *state.Record      { return w.saved }
+func (w *testbed) Entries() []state.Entry     { return w.current }
+func (w *testbed) Hold(context.Context) error { return nil }
 
 func configMap(name string, data map[string]any) map[string]any {
 	return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name, "namespace": "shop"}, "data": data}
 }
 
 // toEntries returns objects as a record has them.
-func (w *world) toEntries(bodies ...map[string]any) (entries []state.Entry) {
+func (w *testbed) toEntries(bodies ...map[string]any) (entries []state.Entry) {
 	h := w.options.Hasher
 	for _, body := range bodies {
 		hash, err := h.Content(body)
@@ -126,7 +126,7 @@ func (w *world) toEntries(bodies ...map[string]any) (entries []state.Entry) {
 }
 
 // saveRecord writes the record, as a run without a history does if revision is 0.
-func (w *world) saveRecord(revision int, result Result, entries []state.Entry) {
+func (w *testbed) saveRecord(revision int, result Result, entries []state.Entry) {
 	rec := state.RecordOf(w.saved.Manifest, entries)
 	rec.PartBytes, rec.LastRun = w.saved.PartBytes, state.Run{Result: string(result), Origin: state.Origin{Revision: revision}}
 	rec.LastRun.Time = rec.LastRun.Time.AddDate(2000, 0, 0)
@@ -134,7 +134,7 @@ func (w *world) saveRecord(revision int, result Result, entries []state.Entry) {
 }
 
 // run applies objects. It returns the revision, and the error of a kill. Saving the record counts as a request.
-func (w *world) run(r Revision, bodies ...map[string]any) (int, error) {
+func (w *testbed) run(r Revision, bodies ...map[string]any) (int, error) {
 	w.server.requests, w.options.Desired = 0, nil
 	for _, body := range bodies {
 		w.options.Desired = append(w.options.Desired, object.Object{Body: body})
@@ -153,13 +153,13 @@ func (w *world) run(r Revision, bodies ...map[string]any) (int, error) {
 	return writer.Number(), writer.Finish(w.t.Context(), func(stored *Revision) { stored.Result = r.Result })
 }
 
-func (w *world) apply(result Result, bodies ...map[string]any) {
+func (w *testbed) apply(result Result, bodies ...map[string]any) {
 	w.t.Helper()
 	_, err := w.run(Revision{Result: result}, bodies...)
 	require.NoError(w.t, err)
 }
 
-func (w *world) read() *History {
+func (w *testbed) read() *History {
 	w.t.Helper()
 	w.server.killAt = 0
 	h, err := Read(w.t.Context(), &state.Store{Client: w.server}, w.saved, mask.Hasher{Key: w.options.Hasher.Key})
@@ -168,7 +168,7 @@ func (w *world) read() *History {
 }
 
 // describe lists the revisions with their results.
-func (w *world) describe() (out []string) {
+func (w *testbed) describe() (out []string) {
 	for _, r := range w.read().Revisions {
 		out = append(out, fmt.Sprint(r.Number, " ", r.Result))
 	}
@@ -176,7 +176,7 @@ func (w *world) describe() (out []string) {
 }
 
 // bodies returns the objects of a revision.
-func (w *world) bodies(number int) []map[string]any {
+func (w *testbed) bodies(number int) []map[string]any {
 	w.t.Helper()
 	entries, err := w.read().Objects(number)
 	require.NoError(w.t, err)
@@ -191,7 +191,7 @@ func collectBodies(entries []state.Entry) (bodies []map[string]any) {
 }
 
 // stored returns the document in the cluster: its compressed size, and its text.
-func (w *world) stored() (size int, text string) {
+func (w *testbed) stored() (size int, text string) {
 	w.t.Helper()
 	s := newSecret(w.server, w.saved)
 	require.NoError(w.t, s.fetch(w.t.Context()))
@@ -202,7 +202,7 @@ func (w *world) stored() (size int, text string) {
 	return len(s.packed), string(plain)
 }
 
-func (w *world) names() []string { return slices.Sorted(maps.Keys(w.server.objects)) }
+func (w *testbed) names() []string { return slices.Sorted(maps.Keys(w.server.objects)) }
 
 func compress(t *testing.T, text string) []byte {
 	var packed bytes.Buffer
@@ -213,7 +213,7 @@ func compress(t *testing.T, text string) []byte {
 }
 
 // load puts the objects of a file on the server, and reads the record of a manifest from them.
-func (w *world) load(path, manifest string) {
+func (w *testbed) load(path, manifest string) {
 	w.t.Helper()
 	data, err := os.ReadFile(path)
 	require.NoError(w.t, err)

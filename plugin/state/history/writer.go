@@ -206,7 +206,7 @@ func (w *Writer) Delete(ctx context.Context) error {
 		err = w.secret.replace(ctx, nil)
 	}
 	if err != nil {
-		return fmt.Errorf("deleting the history in Secret %s/%s: %w", w.secret.record.Home, w.secret.name(0), err)
+		return fmt.Errorf("deleting the history in Secret %s/%s: %w", w.secret.record.RecordNamespace, w.secret.name(0), err)
 	}
 	return nil
 }
@@ -233,7 +233,7 @@ func (w *Writer) save(ctx context.Context, recorded []state.Entry) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("saving the history in Secret %s/%s: %w", w.secret.record.Home, s.name(0), err)
+			return fmt.Errorf("saving the history in Secret %s/%s: %w", w.secret.record.RecordNamespace, s.name(0), err)
 		}
 		return nil
 	}

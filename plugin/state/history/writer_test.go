@@ -31,7 +31,7 @@ func settings(value string) map[string]any { return configMap("settings", map[st
 func TestRevisionsSurviveKills(t *testing.T) {
 	// An odd seed gives revisions with several parts.
 	for _, seed := range slices.Concat(fixture.Sample[uint64](1, 0, 2), fixture.Sample[uint64](1, 1, 3)) {
-		random, w := rand.New(rand.NewPCG(seed, 1)), newWorld(t)
+		random, w := rand.New(rand.NewPCG(seed, 1)), newTestbed(t)
 		w.saved.PartBytes = minPartBytes
 		want, lastGood := map[int][]map[string]any{}, 0
 		for step := range 25 {
@@ -73,7 +73,7 @@ func TestRevisionsSurviveKills(t *testing.T) {
 }
 
 func TestKilledRunKeepsItsPlannedObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.apply(Done, settings("1"))
 	w.server.killAt = 3 // the save of the record
 	_, err := w.run(Revision{Result: Done}, settings("2"))
@@ -101,7 +101,7 @@ func TestRunWithoutWritesNeedsAReasonForARevision(t *testing.T) {
 		"the record changes":  {Done, "2", "a", 2},
 		"only hooks change":   {Done, "1", "b", 2},
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		_, err := w.run(Revision{Result: tt.last, Settings: withChart("a")}, settings("1"))
 		require.NoError(t, err)
 		writer, err := Open(t.Context(), w.server, w, w.options)
@@ -113,7 +113,7 @@ func TestRunWithoutWritesNeedsAReasonForARevision(t *testing.T) {
 }
 
 func TestImageChangeCostsThreeRequestsAndFewBytes(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	bodies := []map[string]any{nil}
 	for i := range 50 {
 		bodies = append(bodies, configMap(strconv.Itoa(i), map[string]any{"k": noise(i, 2000)}))
@@ -131,7 +131,7 @@ func TestImageChangeCostsThreeRequestsAndFewBytes(t *testing.T) {
 
 func TestLimitsKeepTheLastGoodRevision(t *testing.T) {
 	t.Run("number", func(t *testing.T) {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.apply(Done, settings("first"))
 		w.apply(Done, settings("good"))
 		for i := range 12 {
@@ -145,7 +145,7 @@ func TestLimitsKeepTheLastGoodRevision(t *testing.T) {
 		assert.NotContains(t, text, `"bad-0"`)
 	})
 	t.Run("bytes", func(t *testing.T) {
-		w := newWorld(t)
+		w := newTestbed(t)
 		for i := range 6 {
 			w.apply(Done, settings(noise(i, MaxBytes/4)))
 		}
@@ -154,7 +154,7 @@ func TestLimitsKeepTheLastGoodRevision(t *testing.T) {
 		assert.Equal(t, []string{"4 done", "5 done", "6 done"}, w.describe())
 	})
 	t.Run("a proxy refuses the last good revision in one part", func(t *testing.T) {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.server.maxBytes = 30 << 10
 		w.apply(Done, settings(noise(1, 50<<10)))
 		w.apply(Failed, settings("bad"))
@@ -191,7 +191,7 @@ func TestPlaceThatTheFilesHideIsHiddenInEarlierRevisions(t *testing.T) {
 		"value that moved": {named("a", "source-word"), named("b", "source-word")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.apply(Done, tt.clear)
 			w.apply(Done, settings("between"))
 			w.options.Hasher.Secrets, w.server.killAt = mask.NewSecrets("source-word"), 3
@@ -206,7 +206,7 @@ func TestPlaceThatTheFilesHideIsHiddenInEarlierRevisions(t *testing.T) {
 		})
 	}
 	t.Run("run without a history", func(t *testing.T) {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.apply(Done, named("a", "clear-word"))
 		w.apply(Done, named("a", "second-word"))
 		w.options.Hasher.Secrets = mask.NewSecrets("source-word")
@@ -224,7 +224,7 @@ func TestPlaceThatTheFilesHideIsHiddenInEarlierRevisions(t *testing.T) {
 func TestRecordsOfReleasedVersionsBecomeTheFirstRevision(t *testing.T) {
 	for _, commit := range []string{"be25257", "50eb6b8"} {
 		t.Run(commit, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			w.load("testdata/record-"+commit+".json", "shop-"+commit)
 
 			w.options.Hasher.Hide = func(map[string]any) []mask.Rule {
@@ -245,7 +245,7 @@ func TestRecordsOfReleasedVersionsBecomeTheFirstRevision(t *testing.T) {
 }
 
 func TestRunWithoutAHistoryIsImported(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	other := func(value string) map[string]any { return configMap("other", map[string]any{"k": value}) }
 	w.apply(Done, settings("1"), other("1"))
 	w.apply(Done, settings("2"), other("1"))
@@ -263,11 +263,11 @@ func TestRunWithoutAHistoryIsImported(t *testing.T) {
 func TestSecretsOfOthersAreLeftAlone(t *testing.T) {
 	newer, err := document{Format: sharedFormat + 1}.encode()
 	require.NoError(t, err)
-	for want, change := range map[string]func(*world, *secret){
-		"upgrade the plugin": func(_ *world, s *secret) { require.NoError(t, s.write(t.Context(), newer)) },
-		"has another type":   func(w *world, s *secret) { w.server.objects[s.name(0)].Object["type"] = "Opaque" },
+	for want, change := range map[string]func(*testbed, *secret){
+		"upgrade the plugin": func(_ *testbed, s *secret) { require.NoError(t, s.write(t.Context(), newer)) },
+		"has another type":   func(w *testbed, s *secret) { w.server.objects[s.name(0)].Object["type"] = "Opaque" },
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.apply(Done, settings("1"))
 		s := newSecret(w.server, w.saved)
 		require.NoError(t, s.fetch(t.Context()))
@@ -302,17 +302,17 @@ func FuzzDecode(f *testing.F) {
 
 func TestHistoryPrecedesTheRecordUnlessAKillInBetweenLosesNothing(t *testing.T) {
 	for name, test := range map[string]struct {
-		prepare     func(w *world)
+		prepare     func(w *testbed)
 		addsObject  bool
 		mustPrecede bool
 	}{
-		"an update after a good run": {prepare: func(*world) {}},
-		"a new object":               {prepare: func(*world) {}, addsObject: true, mustPrecede: true},
-		"after a failed run":         {prepare: func(w *world) { w.apply(Failed, settings("2")) }, mustPrecede: true},
-		"after an older version":     {prepare: func(w *world) { w.saveRecord(0, Done, w.toEntries(settings("2"))) }, mustPrecede: true},
-		"after such a kill":          {prepare: func(w *world) { w.saveRecord(2, Running, w.current) }, mustPrecede: true},
+		"an update after a good run": {prepare: func(*testbed) {}},
+		"a new object":               {prepare: func(*testbed) {}, addsObject: true, mustPrecede: true},
+		"after a failed run":         {prepare: func(w *testbed) { w.apply(Failed, settings("2")) }, mustPrecede: true},
+		"after an older version":     {prepare: func(w *testbed) { w.saveRecord(0, Done, w.toEntries(settings("2"))) }, mustPrecede: true},
+		"after such a kill":          {prepare: func(w *testbed) { w.saveRecord(2, Running, w.current) }, mustPrecede: true},
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		w.apply(Done, settings("1"))
 		test.prepare(w)
 		planned := []map[string]any{settings("3")}
@@ -327,7 +327,7 @@ func TestHistoryPrecedesTheRecordUnlessAKillInBetweenLosesNothing(t *testing.T) 
 }
 
 func TestUnchangedRunGetsARevisionAfterAKilledRunThatOnlyMarkedTheRecord(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.apply(Done, settings("1"))
 	w.saveRecord(2, Running, w.current)
 	writer, err := Open(t.Context(), w.server, w, w.options)

@@ -155,8 +155,8 @@ var (
 // maxSureManifests is more than a user checks at a glance.
 const maxSureManifests = 10
 
-// FindDoubt returns why it may be wrong to apply all manifests to one cluster, or "".
-func FindDoubt(all []Manifest) string {
+// FindClusterConflict returns why it may be wrong to apply all manifests to one cluster, or "".
+func FindClusterConflict(all []Manifest) string {
 	environments := map[string]string{}
 	for _, m := range all {
 		for _, word := range notInName.Split(strings.ToLower(m.Path), -1) {

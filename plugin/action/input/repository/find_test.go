@@ -57,6 +57,6 @@ func TestDoubtsAboutOneCluster(t *testing.T) {
 		for path := range strings.FieldsSeq(paths) {
 			all = append(all, Manifest{Path: path})
 		}
-		assert.Regexp(t, want, FindDoubt(all), paths)
+		assert.Regexp(t, want, FindClusterConflict(all), paths)
 	}
 }

@@ -21,8 +21,8 @@ type builtRecord struct {
 	// release is nil if the release isn't installed. lastGood is the last revision that succeeded, or 0.
 	release  *facts.HelmRelease
 	lastGood int
-	// doubt is the result of findDoubt.
-	doubt string
+	// rollbackRisk is the result of findRollbackRisk.
+	rollbackRisk string
 }
 
 // buildRecord converts the revisions of a release that may be live.
@@ -55,7 +55,7 @@ func (s *Source) buildRecord(ctx context.Context, headers []storage.Header) (bui
 		Controller:  releases[0].Controller.String(),
 	}
 	rec := newRecord(newest, releases[0], entries)
-	return builtRecord{record: rec, secrets: secrets, release: release, lastGood: lastGood, doubt: findDoubt(releases)}, nil
+	return builtRecord{record: rec, secrets: secrets, release: release, lastGood: lastGood, rollbackRisk: findRollbackRisk(releases)}, nil
 }
 
 // readUnsettled returns the last good revision and the later ones, the newest first. lastGood is 0 if there is none.

@@ -25,12 +25,12 @@ func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 		return remedies
 	}
 	good := built.lastGood
-	if good == 0 && built.doubt == "" {
+	if good == 0 && built.rollbackRisk == "" {
 		remedies.ForRun = "No revision has succeeded. Helm's report: " + s.newCommand("status", rec)
 		return remedies
 	}
-	if built.doubt != "" {
-		remedies.ForRun = built.doubt + ". Its revisions: " + s.newCommand("history", rec)
+	if built.rollbackRisk != "" {
+		remedies.ForRun = built.rollbackRisk + ". Its revisions: " + s.newCommand("history", rec)
 		return remedies
 	}
 	rollback := s.newCommand("rollback", rec, strconv.Itoa(good))
@@ -44,9 +44,9 @@ func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 	return remedies
 }
 
-// findDoubt says why the last revision that has succeeded is no sure way back, or returns "". releases has that
-// revision and the later ones, the newest first.
-func findDoubt(releases []storage.Release) string {
+// findRollbackRisk says why the last revision that has succeeded may be unsafe to roll back to, or returns "".
+// releases has that revision and the later ones, the newest first.
+func findRollbackRisk(releases []storage.Release) string {
 	last := len(releases) - 1
 	leavesIt := func(r storage.Release) bool { return r.IsRollback() && !haveSameObjects(r, releases[last]) }
 	switch {
@@ -68,7 +68,7 @@ func haveSameObjects(a, b storage.Release) bool {
 func (s *Source) SuggestRollback(_ context.Context, rec *state.Record, revision int, _ []object.Ref) (string, error) {
 	built := s.returned[rec.Address()]
 	switch {
-	case built.doubt != "" && revision >= built.lastGood:
+	case built.rollbackRisk != "" && revision >= built.lastGood:
 		return "", nil
 	case built.release != nil && built.release.Controller != "":
 		return fmt.Sprintf("return to revision %d through the release's owner, %s", revision, built.release.Controller), nil

@@ -25,6 +25,6 @@ func TestOnlyARevisionThatHasWorkedIsAWayBack(t *testing.T) {
 		"a killed uninstall": {storage.Release{Status: "uninstalling"}, storage.Release{Status: "superseded"}, false},
 		"a failed reinstall": {storage.Release{Status: "failed"}, storage.Release{Status: "superseded", Description: "superseded by new release"}, false},
 	} {
-		assert.Equal(t, c.isSure, findDoubt([]storage.Release{c.newest, c.good}) == "", name)
+		assert.Equal(t, c.isSure, findRollbackRisk([]storage.Release{c.newest, c.good}) == "", name)
 	}
 }

@@ -92,14 +92,14 @@ func move(ctx context.Context, lookup *records.Lookup, source, to *state.Record,
 	store := lookup.Store.WithLabels(source.Labels)
 	held := map[state.Address]*state.Session{}
 	both := []state.Address{from, to.Address()}
-	stores := map[state.Home]*state.Store{from.Home: store.At(from.Home)}
-	stores[store.Home] = store
+	stores := map[state.RecordNamespace]*state.Store{from.RecordNamespace: store.At(from.RecordNamespace)}
+	stores[store.RecordNamespace] = store
 	store.Expect(from.Name(), to.Address().Name())
 	slices.SortFunc(both, func(a, b state.Address) int {
-		return cmp.Or(cmp.Compare(a.Home, b.Home), cmp.Compare(a.Name(), b.Name()))
+		return cmp.Or(cmp.Compare(a.RecordNamespace, b.RecordNamespace), cmp.Compare(a.Name(), b.Name()))
 	})
 	for _, at := range both {
-		session, err := stores[at.Home].Begin(ctx, at, operation)
+		session, err := stores[at.RecordNamespace].Begin(ctx, at, operation)
 		if err != nil {
 			return err
 		}
@@ -124,7 +124,7 @@ func move(ctx context.Context, lookup *records.Lookup, source, to *state.Record,
 	if err != nil {
 		return err
 	}
-	err = dropRecord(ctx, lookup, stores[from.Home], old)
+	err = dropRecord(ctx, lookup, stores[from.RecordNamespace], old)
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func CheckRenamable(rec *state.Record) error {
 		return host.Refuse("the record of manifest %s has unreadable entries: see state show", rec.Manifest)
 	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero() && len(rec.Notes) > 0:
 		return host.Refuse("the last applied objects in Secret %s/%s can't be read",
-			rec.Home, state.BodiesName(rec.Address().Name()))
+			rec.RecordNamespace, state.BodiesName(rec.Address().Name()))
 	}
 	return nil
 }
@@ -173,7 +173,7 @@ func inherit(
 // copyOldValues gives the earlier secret values of a record to another one. Each record namespace has its own
 // hash key, so they are useless after a move to another.
 func copyOldValues(ctx context.Context, lookup *records.Lookup, from, to *state.Record) {
-	if from.Home != to.Home {
+	if from.RecordNamespace != to.RecordNamespace {
 		return
 	}
 	past, err := history.Read(ctx, lookup.Store, from, mask.Hasher{})
@@ -204,7 +204,7 @@ func MoveHere(ctx context.Context, lookup *records.Lookup, old, next *state.Reco
 	if err != nil {
 		return fmt.Errorf("move the record of manifest %s: %w", old.Address(), err)
 	}
-	lookup.Loader.Say("Moved the record of manifest %s from namespace %s to %s.", old.Address(), old.Home, next.Home)
+	lookup.Loader.Say("Moved the record of manifest %s from namespace %s to %s.", old.Address(), old.RecordNamespace, next.RecordNamespace)
 	if slices.ContainsFunc(old.Entries, inventory.HasHashedValues) {
 		lookup.Loader.Warn("each namespace has its own hash key: run apply now, so that secret values can be compared again. A rollback to an earlier revision needs --keep-current-secrets")
 	}

@@ -150,7 +150,7 @@ func (r *run) round(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	sightings := r.sightings(ctx, m)
+	observations := r.observe(ctx, m)
 	var now *unstructured.Unstructured
 	var again <-chan time.Time // nil until the first answer
 	stopTicker := func() {}
@@ -160,7 +160,7 @@ func (r *run) round(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-again:
-		case next := <-sightings:
+		case next := <-observations:
 			if next.err != nil {
 				return r.countError(ctx, next.err)
 			}
@@ -180,24 +180,24 @@ func (r *run) round(ctx context.Context) error {
 	}
 }
 
-// sighting is the current state of the object, or the error that occurred. live is nil if the
+// observation is the current state of the object, or the error that occurred. live is nil if the
 // object doesn't exist.
-type sighting struct {
+type observation struct {
 	live *unstructured.Unstructured
 	err  error
 }
 
-// sightings watches the object until ctx ends.
-func (r *run) sightings(ctx context.Context, m cluster.Mapping) <-chan sighting {
+// observe watches the object until ctx ends.
+func (r *run) observe(ctx context.Context, m cluster.Mapping) <-chan observation {
 	namespace := r.settings.Namespace
 	if !m.Namespaced {
 		namespace = ""
 	}
-	out := make(chan sighting)
+	out := make(chan observation)
 	go func() {
 		for live, err := range cluster.FollowOne(ctx, r.cluster, r.clock, m, namespace, r.settings.Name) {
 			select {
-			case out <- sighting{live, err}:
+			case out <- observation{live, err}:
 			case <-ctx.Done():
 			}
 		}

@@ -69,7 +69,7 @@ func (m Manifests) CheckAPIs(unserved sets.Set[schema.GroupVersionKind]) (failur
 func (m Manifests) describeUnservedHook(h plan.HookRun) Failure {
 	f := Failure{Object: h.Name(), Cause: "the hook has " + describeUnserved(h.Object), FlagRemedy: noHooksRemedy}
 	if !h.IsEarly() {
-		f.Doubt = "unless the release installs that API in time"
+		f.Unless = "unless the release installs that API in time"
 	}
 	return f
 }

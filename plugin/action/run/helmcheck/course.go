@@ -18,8 +18,8 @@ type Hooks struct {
 	Deployed, Desired sets.Set[object.Ref]
 }
 
-// Course is what happens to the objects with the names of hooks, if Helm doesn't fail.
-type Course struct {
+// Simulation is what happens to the objects with the names of hooks, if Helm doesn't fail.
+type Simulation struct {
 	Obstacles []Obstacle
 	// Destroyed are the live objects that a delete policy deletes. They may be recreated.
 	Destroyed sets.Set[object.Ref]
@@ -39,49 +39,49 @@ type Obstacle struct {
 // NeedsLive reports whether the live object of a hook can matter. Most Jobs simply replace their last run.
 func NeedsLive(h plan.HookRun) bool { return !h.IsRunnable() || !h.Deletes(helm.BeforeCreation) }
 
-// Play follows Helm through its early hooks, its objects and its late hooks.
-func (h Hooks) Play() Course {
-	p := player{
-		Hooks:     h,
-		course:    Course{Destroyed: sets.New[object.Ref](), Lost: sets.New[object.Ref](), KeepMarks: map[object.Ref]bool{}},
-		originals: sets.KeySet(h.Live),
-		existing:  sets.KeySet(h.Live),
+// Simulate follows Helm through its early hooks, its objects and its late hooks.
+func (h Hooks) Simulate() Simulation {
+	p := simulator{
+		Hooks:      h,
+		simulation: Simulation{Destroyed: sets.New[object.Ref](), Lost: sets.New[object.Ref](), KeepMarks: map[object.Ref]bool{}},
+		originals:  sets.KeySet(h.Live),
+		existing:   sets.KeySet(h.Live),
 	}
 	early := slice.Filter(h.Runs, plan.HookRun.IsEarly)
 	p.runHooks(early)
 	for _, run := range early {
 		staysMarked := p.originals.Has(run.Ref) && helm.HasKeepMark(h.Live[run.Ref])
-		p.course.KeepMarks[run.Ref] = staysMarked || helm.HasKeepMark(run.Object.Body)
+		p.simulation.KeepMarks[run.Ref] = staysMarked || helm.HasKeepMark(run.Object.Body)
 	}
 	p.writeObjects()
 	p.runHooks(slice.Reject(h.Runs, plan.HookRun.IsEarly))
 	for _, run := range h.Runs {
 		if !p.existing.Has(run.Ref) {
-			p.course.Lost.Insert(run.Ref)
+			p.simulation.Lost.Insert(run.Ref)
 		}
 	}
-	return p.course
+	return p.simulation
 }
 
-// player has the state of the cluster during Play.
-type player struct {
+// simulator has the state of the cluster during Simulate.
+type simulator struct {
 	Hooks
-	course Course
+	simulation Simulation
 	// originals are the existing objects that were there before the run.
 	existing, originals sets.Set[object.Ref]
 }
 
 // runHooks runs the hooks of one event. Helm only deletes the successful ones after the last of them.
-func (p *player) runHooks(runs []plan.HookRun) {
+func (p *simulator) runHooks(runs []plan.HookRun) {
 	for _, run := range runs {
 		if run.Deletes(helm.BeforeCreation) {
 			p.deleteByPolicy(run.Ref)
 		}
 		switch {
 		case p.originals.Has(run.Ref):
-			p.course.Obstacles = append(p.course.Obstacles, Obstacle{HookRun: run, Live: p.Live[run.Ref]})
+			p.simulation.Obstacles = append(p.simulation.Obstacles, Obstacle{HookRun: run, Live: p.Live[run.Ref]})
 		case p.existing.Has(run.Ref):
-			p.course.Obstacles = append(p.course.Obstacles, Obstacle{HookRun: run})
+			p.simulation.Obstacles = append(p.simulation.Obstacles, Obstacle{HookRun: run})
 		}
 		p.existing.Insert(run.Ref)
 	}
@@ -92,22 +92,22 @@ func (p *player) runHooks(runs []plan.HookRun) {
 	}
 }
 
-func (p *player) deleteByPolicy(ref object.Ref) {
+func (p *simulator) deleteByPolicy(ref object.Ref) {
 	if p.originals.Has(ref) {
-		p.course.Destroyed.Insert(ref)
+		p.simulation.Destroyed.Insert(ref)
 	}
 	p.remove(ref)
 }
 
-func (p *player) remove(ref object.Ref) {
+func (p *simulator) remove(ref object.Ref) {
 	p.existing.Delete(ref)
 	p.originals.Delete(ref)
 }
 
 // writeObjects creates the ordinary objects. It deletes those that have left the release, even if they are hooks now.
-func (p *player) writeObjects() {
+func (p *simulator) writeObjects() {
 	for _, run := range p.Runs {
-		isKept, isEarly := p.course.KeepMarks[run.Ref]
+		isKept, isEarly := p.simulation.KeepMarks[run.Ref]
 		if !isEarly {
 			isKept = helm.HasKeepMark(p.Live[run.Ref])
 		}

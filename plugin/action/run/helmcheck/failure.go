@@ -19,8 +19,8 @@ type Failure struct {
 	Object object.Ref
 	// Cause is a clause. Remedy and FlagRemedy are sentences that may be empty. FlagRemedy names a flag of Helm.
 	Cause, Remedy, FlagRemedy string
-	// Doubt is empty if the failure is certain. Otherwise it begins with "unless".
-	Doubt string
+	// Unless is empty if the failure is certain. Otherwise it begins with "unless".
+	Unless string
 }
 
 // Describe returns one finding for all objects with the same failure. controller is that of the release, and may be zero.
@@ -49,7 +49,7 @@ func (f Failure) describe(objects []object.Ref, controller helm.Controller) plan
 		place = " at " + wording.List(listBriefly(objects), maxNames)
 	}
 	if controller.Exists {
-		f.Doubt = cmp.Or(f.Doubt, "unless the settings of "+controller.String()+" prevent that")
+		f.Unless = cmp.Or(f.Unless, "unless the settings of "+controller.String()+" prevent that")
 		f.FlagRemedy = ""
 	}
 	text := f.Cause
@@ -58,8 +58,8 @@ func (f Failure) describe(objects []object.Ref, controller helm.Controller) plan
 			text += ". " + sentence
 		}
 	}
-	if f.Doubt != "" {
-		return plan.Caution(plan.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Doubt, text)
+	if f.Unless != "" {
+		return plan.Caution(plan.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Unless, text)
 	}
 	return plan.Warning(plan.TypeHelmFailure, "Helm fails%s: %s", place, text)
 }

@@ -156,20 +156,20 @@ func TestCourseOfHooks(t *testing.T) {
 		"the hook has the mark":   {Hooks{Runs: runs(early(kept, helm.BeforeCreation)), Live: live(plain), Deployed: it}, "destroyed kept"},
 		"the hook drops the mark": {Hooks{Runs: runs(early(plain, helm.BeforeCreation)), Live: live(kept), Deployed: it}, "destroyed lost"},
 	} {
-		course := c.hooks.Play()
+		simulation := c.hooks.Simulate()
 		var got []string
 		add := func(word string, holds bool) {
 			if holds {
 				got = append(got, word)
 			}
 		}
-		for _, o := range course.Obstacles {
+		for _, o := range simulation.Obstacles {
 			add("old-obstacle", o.Live != nil)
 			add("new-obstacle", o.Live == nil)
 		}
-		add("destroyed", course.Destroyed.Has(ref))
-		add("lost", course.Lost.Has(ref))
-		add("kept", course.KeepMarks[ref])
+		add("destroyed", simulation.Destroyed.Has(ref))
+		add("lost", simulation.Lost.Has(ref))
+		add("kept", simulation.KeepMarks[ref])
 		assert.Equal(t, c.want, strings.Join(got, " "), name)
 	}
 }

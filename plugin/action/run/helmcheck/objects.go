@@ -25,7 +25,7 @@ func CheckObjects(objects []*plan.Object, mayBeDeleted func(*plan.Object) bool) 
 			continue
 		}
 		if o.HelmFailure != plan.ForeignToHelm && mayBeDeleted(o) { // Helm checks the owners before its hooks
-			f.Doubt = "unless a hook deletes the object first"
+			f.Unless = "unless a hook deletes the object first"
 		}
 		failures = append(failures, f)
 	}

@@ -35,7 +35,7 @@ func (o Obstacle) CheckApply(applied *plan.Object) ([]Failure, plan.Findings) {
 		return []Failure{o.newFailure("the hook has failed in an earlier run, and Helm doesn't run it again")}, nil
 	case applied.Op == plan.OpBlocked, applied.Op == plan.OpError, applied.Unverified != "":
 		f := o.newFailure("an existing object is in the way of this hook")
-		f.Doubt = "unless the server accepts the hook as an update"
+		f.Unless = "unless the server accepts the hook as an update"
 		return []Failure{f}, nil
 	case o.IsRunnable():
 		note := plan.Caution(plan.TypeHook, "the hook %s exists from an earlier run, so Helm doesn't run it again. %s", o.Ref.Brief(), o.advise())
@@ -51,7 +51,7 @@ func (o Obstacle) newFailure(cause string) Failure {
 	f := Failure{Object: o.Name(), Cause: cause, Remedy: o.advise(), FlagRemedy: noHooksRemedy}
 	live := unstructured.Unstructured{Object: o.Live}
 	if live.GetDeletionTimestamp() != nil || readiness.HasTTL(o.Live) {
-		f.Doubt = "unless Kubernetes deletes the object first"
+		f.Unless = "unless Kubernetes deletes the object first"
 	}
 	return f
 }

@@ -22,7 +22,7 @@ func CheckPending(name string, last storage.Release, now time.Time) []Failure {
 		started = last.UninstallTime
 	}
 	if started.IsZero() || now.Sub(started) < maxPendingTime {
-		f.Doubt = "unless another job finishes first"
+		f.Unless = "unless another job finishes first"
 		return []Failure{f}
 	}
 	f.Cause = fmt.Sprintf("release %s has been %s for more than an hour", name, last.Status)

@@ -63,7 +63,7 @@ func (h *hook) locate(ctx context.Context) (err error) {
 	gvk := h.Object.GVK()
 	h.mapping, err = h.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	if h.mapping.Namespaced {
-		h.namespace = cmp.Or(h.Object.Namespace(), h.Object.Home, h.Namespace, "default")
+		h.namespace = cmp.Or(h.Object.Namespace(), h.Object.DefaultNamespace, h.Namespace, "default")
 	}
 	return err
 }
@@ -97,7 +97,7 @@ func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 		return strings.HasSuffix(a[MarkAnnotation], "/"+h.release) // its manifest may have been renamed
 	case a[helm.HookAnnotation] != "":
 		return true
-	case a[helm.ReleaseNameAnnotation] == h.release && a[helm.ReleaseNamespaceAnnotation] == h.Object.Home:
+	case a[helm.ReleaseNameAnnotation] == h.release && a[helm.ReleaseNamespaceAnnotation] == h.Object.DefaultNamespace:
 		return true
 	default:
 		return h.isRecorded(live)

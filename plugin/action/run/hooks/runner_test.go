@@ -24,7 +24,7 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 			Key: state.Key{Manifest: "m", Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "a"}, UID: "recorded",
 		}})},
 		release: "web", namespace: "shop",
-		Hook: helm.Hook{Object: object.Object{Home: "shop", Body: map[string]any{
+		Hook: helm.Hook{Object: object.Object{DefaultNamespace: "shop", Body: map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "a"},
 		}}},
 	}

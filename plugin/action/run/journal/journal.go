@@ -42,10 +42,10 @@ type Run struct {
 	Plan *plan.Plan
 	// Hasher is that of the desired objects.
 	Hasher mask.Hasher
-	// Records are those of the plan, in Home. Sessions has only the locked ones.
-	Records  map[string]*state.Record
-	Home     state.Home
-	Sessions map[string]Session
+	// Records are those of the plan, in RecordNamespace. Sessions has only the locked ones.
+	Records         map[string]*state.Record
+	RecordNamespace state.RecordNamespace
+	Sessions        map[string]Session
 	// Keepers have the earlier secret values. Cluster reads a live object of which the plan has only metadata.
 	Keepers map[string]*secrethistory.Keeper
 	Cluster *cluster.Client
@@ -163,7 +163,7 @@ func (j *Journal) forEachManifest(names []string, step func(name string, remarks
 
 func (j *Journal) nameHistory(manifest string) string {
 	name := state.HistoryName(j.run.Sessions[manifest].Record().Address().Name())
-	return fmt.Sprintf("Secret %s/%s", j.run.Home, name)
+	return fmt.Sprintf("Secret %s/%s", j.run.RecordNamespace, name)
 }
 
 // OpenHistory reads the history of a locked manifest.

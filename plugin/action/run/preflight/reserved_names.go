@@ -11,11 +11,11 @@ import (
 
 // RefuseReserved refuses objects that would overwrite a record of this tool. Without its record, a
 // manifest no longer knows its objects.
-func RefuseReserved(home state.Home, results []builder.Result) error {
+func RefuseReserved(recordNamespace state.RecordNamespace, results []builder.Result) error {
 	var found []error
 	for _, r := range results {
 		for _, o := range r.Objects {
-			if isReserved(home, o.Ref()) {
+			if isReserved(recordNamespace, o.Ref()) {
 				found = append(found, fmt.Errorf("%s: the name of %s is reserved for this tool's records: choose another name or namespace",
 					o.Origin, o.Ref()))
 			}
@@ -24,7 +24,7 @@ func RefuseReserved(home state.Home, results []builder.Result) error {
 	return errors.Join(found...)
 }
 
-func isReserved(home state.Home, ref object.Ref) bool {
+func isReserved(recordNamespace state.RecordNamespace, ref object.Ref) bool {
 	return state.IsSecretHistory(ref) ||
-		((ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref))
+		((ref.Namespace == state.Namespace || ref.Namespace == recordNamespace.String()) && state.IsReserved(ref))
 }

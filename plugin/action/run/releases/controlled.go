@@ -18,10 +18,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// FindHomes searches other namespaces for the releases that live workloads name, and that aren't beside them. If it
-// can't find one, it adds a remark to the plan.
-func (s Set) FindHomes(ctx context.Context, current *plan.Plan, adopts bool) (storage.Homes, error) {
-	homes := storage.Homes{}
+// FindStorageNamespaces searches other namespaces for the releases that live workloads name, and that aren't beside
+// them. If it can't find one, it adds a remark to the plan.
+func (s Set) FindStorageNamespaces(ctx context.Context, current *plan.Plan, adopts bool) (storage.Namespaces, error) {
+	helmNamespaces := storage.Namespaces{}
 	for _, r := range s.listApplied() {
 		key := newKey(r.Release)
 		isNew := r.before == helm.PreInstall
@@ -34,17 +34,17 @@ func (s Set) FindHomes(ctx context.Context, current *plan.Plan, adopts bool) (st
 			continue
 		}
 		flux := helm.FindFlux(cmp.Or(workload, &plan.Object{}).Live)
-		home, err := storage.FindHome(ctx, s.Client, key, flux.Namespace)
+		namespace, err := storage.FindNamespace(ctx, s.Client, key, flux.Namespace)
 		switch {
-		case home != "":
-			homes[key] = home
+		case namespace != "":
+			helmNamespaces[key] = namespace
 		case errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err):
 			return nil, fmt.Errorf("find Helm's release %s: %w", key.Name, err)
 		case workload != nil:
 			current.Findings.Add(describeUnfound(r, workload.Ref, err).In(r.manifest))
 		}
 	}
-	return homes, nil
+	return helmNamespaces, nil
 }
 
 // findMarkedWorkload ignores other kinds, since a claim or a Secret often outlives its release.

@@ -60,7 +60,7 @@ func (h history) Exists(ctx context.Context, r builder.Release) (bool, error) {
 	if isInstalled(h.set.Records[h.manifest], r) {
 		return true, nil
 	}
-	key := h.set.Homes.Locate(h.key(r))
+	key := h.set.StorageNamespaces.Locate(h.key(r))
 	listed, err := h.set.findListedIn(ctx, key.Namespace, key.Name)
 	return listed[key] > 0, err
 }
@@ -72,7 +72,7 @@ func (h history) HelmRevision(ctx context.Context, r builder.Release) (int, erro
 	if isSaved || (recorded && last.Inputs == r.Inputs) {
 		return 0, nil
 	}
-	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.set.Homes.Locate(h.key(r)))
+	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.set.StorageNamespaces.Locate(h.key(r)))
 	if cluster.IsFailedRead(err) {
 		return 0, fmt.Errorf("read Helm's revisions: %w", err)
 	}

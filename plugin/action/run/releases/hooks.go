@@ -195,7 +195,7 @@ func hasReleases(rec *state.Record) bool {
 // hookRef identifies the object of a hook. namespace is that of objects without one.
 func hookRef(h helm.Hook, namespace string) object.Ref {
 	ref := h.Object.Ref()
-	ref.Namespace = cmp.Or(ref.Namespace, h.Object.Home, namespace)
+	ref.Namespace = cmp.Or(ref.Namespace, h.Object.DefaultNamespace, namespace)
 	return ref
 }
 

@@ -51,23 +51,23 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 			holds[settings] = plan.Hold{By: reader, Reason: reason}
 		}
 	}
-	holdGivers(current, holds)
+	holdCurrentHolders(current, holds)
 	return holds
 }
 
-// holdGivers adds the objects that would give up an exclusive value for a held object.
-func holdGivers(current *plan.Plan, holds map[*plan.Object]plan.Hold) {
+// holdCurrentHolders adds the objects that would give up an exclusive value for a held object.
+func holdCurrentHolders(current *plan.Plan, holds map[*plan.Object]plan.Hold) {
 	isHeld := func(o *plan.Object) bool { return holds[o].By != nil }
-	for again := len(holds) > 0; again; { // a giver may be a taker too
+	for again := len(holds) > 0; again; { // a current holder may be a next holder too
 		again = false
 		for _, o := range current.Objects {
 			i := slices.IndexFunc(o.Handover.Successors, isHeld)
-			if i < 0 || !o.Handover.IsGiver || isHeld(o) {
+			if i < 0 || !o.Handover.IsCurrentHolder || isHeld(o) {
 				continue
 			}
-			taker := o.Handover.Successors[i]
-			reason := fmt.Sprintf("apply doesn't change %s, because %s can't take over", o.Ref.Brief(), taker.Ref.Brief())
-			holds[o] = plan.Hold{By: holds[taker].By, Reason: reason}
+			nextHolder := o.Handover.Successors[i]
+			reason := fmt.Sprintf("apply doesn't change %s, because %s can't take over", o.Ref.Brief(), nextHolder.Ref.Brief())
+			holds[o] = plan.Hold{By: holds[nextHolder].By, Reason: reason}
 			again = true
 		}
 	}

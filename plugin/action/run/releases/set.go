@@ -32,8 +32,8 @@ type Set struct {
 	Saved []saved.Release
 	// Listed has the last revision of each release that Helm has installed and still lists.
 	Listed map[helm.Key]int
-	// Homes has those of them that a controller stores in another namespace.
-	Homes storage.Homes
+	// StorageNamespaces has those of them that a controller stores in another namespace.
+	StorageNamespaces storage.Namespaces
 	// Upgrades get their next revision, even with the same chart and values.
 	Upgrades Upgrades
 	// Hasher is that of the records. Its key is empty if it is missing or can't be read.
@@ -63,7 +63,7 @@ func (s Set) FindListed(ctx context.Context) (map[helm.Key]int, error) {
 	names := map[string][]string{}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
-			key := s.Homes.Locate(newKey(release))
+			key := s.StorageNamespaces.Locate(newKey(release))
 			if s.Selected[r.Manifest] {
 				names[key.Namespace] = append(names[key.Namespace], key.Name)
 			}
@@ -77,8 +77,8 @@ func (s Set) FindListed(ctx context.Context) (map[helm.Key]int, error) {
 		}
 		maps.Copy(all, listed)
 	}
-	for key := range s.Homes {
-		all[key] = all[s.Homes.Locate(key)]
+	for key := range s.StorageNamespaces {
+		all[key] = all[s.StorageNamespaces.Locate(key)]
 	}
 	return all, nil
 }

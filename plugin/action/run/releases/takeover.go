@@ -109,7 +109,7 @@ func (s takeoverPlanner) planTakeover(
 ) (*Takeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s",
 		manifest, key.Name, key.Namespace)
-	stored, err := storage.Read(ctx, s.Client, s.Homes.Locate(key))
+	stored, err := storage.Read(ctx, s.Client, s.StorageNamespaces.Locate(key))
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -337,7 +337,7 @@ func (t Takeover) hasFormer(ref object.Ref) bool {
 func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) (taken []helm.Key, err error) {
 	var failed []error
 	for _, t := range takeovers {
-		stored := s.Homes.Locate(t.Key)
+		stored := s.StorageNamespaces.Locate(t.Key)
 		err := t.incompleteErr
 		if err == nil {
 			err = storage.Unlist(ctx, s.Client, stored)

@@ -26,7 +26,7 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 		if len(missing) > 0 {
 			// With a revision, Helm reads its Secret by name. That still works after the takeover.
 			command := s.Commands.Helm("get", "values", key.Name,
-				"-n", s.Homes.Locate(key).Namespace, "--revision", strconv.Itoa(stored.Revision), "-o", "yaml")
+				"-n", s.StorageNamespaces.Locate(key).Namespace, "--revision", strconv.Itoa(stored.Revision), "-o", "yaml")
 			s.Remarks.Add(plan.Warning(plan.TypeHelmValues,
 				"manifest %s: Helm's release %s has values that this run lacks: %s. To keep them, add the output of: %s",
 				manifest, key.Name, wording.List(missing, maxNamedValues), command).In(manifest))

@@ -10,7 +10,7 @@ import (
 )
 
 // ListRemaining returns the objects of an applied plan that a new comparison would write again.
-func ListRemaining(applied, again *plan.Plan) (remaining []Lost) {
+func ListRemaining(applied, again *plan.Plan) (remaining []IrreversibleChange) {
 	isSelected := map[object.Ref]bool{}
 	for _, o := range applied.Objects {
 		isSelected[o.Ref] = true
@@ -39,7 +39,7 @@ func ListRemaining(applied, again *plan.Plan) (remaining []Lost) {
 			reason = "it still differs in " + wording.List(paths, maxNames)
 		}
 		if reason != "" {
-			remaining = append(remaining, Lost{o.Ref, o.Scrub(reason)})
+			remaining = append(remaining, IrreversibleChange{o.Ref, o.Scrub(reason)})
 		}
 	}
 	return remaining

@@ -37,7 +37,7 @@ type Restoration struct {
 	// hidden has the paths of the secret values in Objects.
 	hidden map[object.Ref][]object.Path
 	// secrets are the objects whose secret values differ from the revision.
-	secrets []Lost
+	secrets []IrreversibleChange
 	// keptFields has the fields of those objects that keep their live values. It lacks the keys of Secrets.
 	keptFields map[object.Ref][]KeptField
 	// restored are the objects that get earlier secret values. restorable has those that RestoresSecrets would help.
@@ -50,7 +50,7 @@ type Restoration struct {
 	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
 	definitions, unknown []object.Ref
 	// left has further objects that stay as they are, with the reason.
-	left []Lost
+	left []IrreversibleChange
 }
 
 func newRestoration(d Destination) *Restoration {
@@ -130,7 +130,7 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 
 func (r *Restoration) leave(ref object.Ref, reason string) {
 	r.Kept = append(r.Kept, ref)
-	r.left = append(r.left, Lost{ref, reason})
+	r.left = append(r.left, IrreversibleChange{ref, reason})
 }
 
 // LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
@@ -150,7 +150,7 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 		}
 	}
 	r.Objects = slice.Filter(r.Objects, func(o object.Object) bool {
-		return !slices.ContainsFunc(r.left[before:], func(l Lost) bool { return l.Ref == o.Ref() })
+		return !slices.ContainsFunc(r.left[before:], func(l IrreversibleChange) bool { return l.Ref == o.Ref() })
 	})
 	return len(r.left) > before
 }

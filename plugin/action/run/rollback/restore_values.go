@@ -39,7 +39,7 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.restorable[ref] = !containsHash(earlier)
 	}
 	if len(keys) > 0 {
-		r.secrets = append(r.secrets, Lost{ref, r.describeChange(wording.List(keys, maxNames), live)})
+		r.secrets = append(r.secrets, IrreversibleChange{ref, r.describeChange(wording.List(keys, maxNames), live)})
 		r.Kept = append(r.Kept, ref)
 		return
 	}
@@ -59,7 +59,7 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.refuse(e, "the history has only hashes of secret values that the cluster no longer has: "+wording.List(describe(current.lost), maxNames))
 		return
 	case len(current.taken) > 0:
-		r.secrets = append(r.secrets, Lost{ref, r.describeChange(strings.Join(describe(current.taken), ", "), live)})
+		r.secrets = append(r.secrets, IrreversibleChange{ref, r.describeChange(strings.Join(describe(current.taken), ", "), live)})
 	}
 	for _, path := range current.taken {
 		kept := KeptField{Ref: ref, Path: path.Describe(e.LastApplied()), isImage: path[len(path)-1] == "image"}

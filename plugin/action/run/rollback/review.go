@@ -130,8 +130,8 @@ func appendOnce(lines []string, line string) []string {
 }
 
 // findChangedSecrets returns the objects with other secret values, except those that aren't selected.
-func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
-	return slice.Filter(r.secrets, func(s Lost) bool {
+func (r *Restoration) findChangedSecrets(p *plan.Plan) []IrreversibleChange {
+	return slice.Filter(r.secrets, func(s IrreversibleChange) bool {
 		return !slices.ContainsFunc(p.Omitted, func(o *plan.Object) bool { return o.Ref == s.Ref })
 	})
 }

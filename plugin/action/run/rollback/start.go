@@ -35,7 +35,7 @@ type FailedRun struct {
 // Start is the state of the written objects before a failed run.
 type Start struct {
 	// Lost has the changes that can't be rolled back completely.
-	Lost []Lost
+	Lost []IrreversibleChange
 	// LeftAlone has the earlier entries of the workloads that another user has rolled back, by manifest.
 	LeftAlone map[string][]state.Entry
 	// Outliving has the Namespaces and CRDs that the run has created, and that stay. Review sets it.
@@ -143,7 +143,7 @@ func (r FailedRun) findOrigin(o *plan.Object) origin {
 	wasMissing := o.Live == nil && o.JobEnd != readiness.JobFailed
 	found := origin{manifest: o.Manifest, wasReady: wasMissing || r.Plan.WasReady(o)}
 	entry, manifest := r.findEntryBefore(o)
-	needsLiveValues := o.Handover.IsGiver && !entry.HasBody() // otherwise its host or port would stay without an owner
+	needsLiveValues := o.Handover.IsCurrentHolder && !entry.HasBody() // otherwise its host or port would stay without an owner
 	switch {
 	case manifest != "" && !needsLiveValues:
 		found.entry = entry

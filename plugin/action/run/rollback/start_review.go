@@ -14,17 +14,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// Lost is a change that can't be rolled back.
-type Lost struct {
+// IrreversibleChange is a change that can't be rolled back.
+type IrreversibleChange struct {
 	Ref    object.Ref
 	Reason string
 }
 
 // String returns one line for a message.
-func (l Lost) String() string { return fmt.Sprintf("%s: %s", l.Ref, l.Reason) }
+func (l IrreversibleChange) String() string { return fmt.Sprintf("%s: %s", l.Ref, l.Reason) }
 
 func (s *Start) lose(ref object.Ref, reason string) {
-	s.Lost = append(s.Lost, Lost{Ref: ref, Reason: reason})
+	s.Lost = append(s.Lost, IrreversibleChange{Ref: ref, Reason: reason})
 }
 
 // noteLosses notes the changes that restoring the fields doesn't undo.
@@ -37,7 +37,7 @@ func (s *Start) noteLosses(o *plan.Object, to origin) {
 	if !s.run.Written[o.Ref] {
 		return
 	}
-	isHandover := o.Handover.StopsFirst() || o.Handover.IsGiver // it loses no claim
+	isHandover := o.Handover.StopsFirst() || o.Handover.IsCurrentHolder // it loses no claim
 	switch {
 	case to.entry.JobEnd != "": // the Job has run, and isn't recreated
 	case o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes):

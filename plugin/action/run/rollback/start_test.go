@@ -25,17 +25,17 @@ func body(t *testing.T, text string) map[string]any {
 	return out
 }
 
-// world is a run with one manifest, and its record from before the run.
-type world struct {
+// testbed is a run with one manifest, and its record from before the run.
+type testbed struct {
 	t   *testing.T
 	h   mask.Hasher
 	run FailedRun
 }
 
-func newWorld(t *testing.T) *world {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
 	h := mask.Hasher{Key: make([]byte, 32)}
-	return &world{t: t, h: h, run: FailedRun{
+	return &testbed{t: t, h: h, run: FailedRun{
 		Plan:    &plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}},
 		Written: map[object.Ref]bool{}, Hasher: h,
 		Before: map[string]*state.Record{},
@@ -43,7 +43,7 @@ func newWorld(t *testing.T) *world {
 }
 
 // did adds an object that the run has written. live is empty if the object didn't exist before.
-func (w *world) did(op plan.Op, desired, live string) *plan.Object {
+func (w *testbed) did(op plan.Op, desired, live string) *plan.Object {
 	w.t.Helper()
 	o := &plan.Object{Manifest: "m", Op: op}
 	if live != "" {
@@ -61,7 +61,7 @@ func (w *world) did(op plan.Op, desired, live string) *plan.Object {
 }
 
 // recorded returns the entry after an apply of this object.
-func (w *world) recorded(text string) state.Entry {
+func (w *testbed) recorded(text string) state.Entry {
 	w.t.Helper()
 	b := body(w.t, text)
 	keyed, err := w.h.Keyed(b)
@@ -78,7 +78,7 @@ type undone struct {
 }
 
 // back rolls the run back. entries are those of the record before it.
-func (w *world) back(entries ...state.Entry) undone {
+func (w *testbed) back(entries ...state.Entry) undone {
 	w.run.Before["m"] = state.RecordOf("m", entries)
 	live := map[object.Ref]Live{}
 	var now []state.Entry
@@ -100,7 +100,7 @@ const (
 )
 
 func TestRollbackRestoresRecordedObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.did(plan.OpUpdate, slow, fast)
 	b := w.back(w.recorded(fast))
 	require.Len(t, b.Objects, 1)
@@ -110,14 +110,14 @@ func TestRollbackRestoresRecordedObjects(t *testing.T) {
 
 // The rollback restores the recorded object, not manual changes of the live one.
 func TestRollbackDoesNotRestoreDrift(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.did(plan.OpUpdate, fast, slow)
 	b := w.back(w.recorded(fast))
 	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
 }
 
 func TestRollbackDeletesCreatedObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	made := w.did(plan.OpCreate, slow, "")
 	other := &plan.Object{Manifest: "m", Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "other"}, Op: plan.OpDelete}
 	b := w.back()
@@ -135,7 +135,7 @@ func TestRollbackDeletesCreatedObjects(t *testing.T) {
 // The run has recreated a recorded object that was missing. The rollback keeps it in its recorded
 // state.
 func TestRollbackKeepsRecreatedObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.did(plan.OpCreate, slow, "")
 	b := w.back(w.recorded(fast))
 	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
@@ -143,13 +143,13 @@ func TestRollbackKeepsRecreatedObjects(t *testing.T) {
 
 func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
 	live := "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: b2xk, l: c2FtZQ==, theirs: eA==}}"
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.did(plan.OpUpdate, newKey, live)
 	b := w.back(w.recorded(oldKey))
 	require.Empty(t, b.Lost)
 	assert.True(t, object.Equal(body(t, oldKey), b.Objects[0].Body), "the values stay in data or stringData")
 
-	w = newWorld(t)
+	w = newTestbed(t)
 	w.did(plan.OpUpdate, newKey, "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: ZHJpZnQ=, l: ZHJpZnQ=}}")
 	b = w.back(w.recorded(oldKey))
 	assert.Empty(t, b.Objects)
@@ -159,41 +159,41 @@ func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
 
 func TestRollbackReportsLosses(t *testing.T) {
 	for name, c := range map[string]struct {
-		did     func(w *world) *plan.Object
-		entry   func(w *world) []state.Entry
+		did     func(w *testbed) *plan.Object
+		entry   func(w *testbed) []state.Entry
 		reason  string
 		desired int
 	}{
 		"a record of the original tool": {
-			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
-			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.Body = nil; return []state.Entry{e} },
+			did:    func(w *testbed) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
+			entry:  func(w *testbed) []state.Entry { e := w.recorded(fast); e.Body = nil; return []state.Entry{e} },
 			reason: "has only its hash",
 		},
 		"deleted": {
-			did:    func(w *world) *plan.Object { return w.did(plan.OpDelete, "", fast) },
-			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			did:    func(w *testbed) *plan.Object { return w.did(plan.OpDelete, "", fast) },
+			entry:  func(w *testbed) []state.Entry { return []state.Entry{w.recorded(fast)} },
 			reason: "as a new object", desired: 1,
 		},
 		"fields of other managers": {
-			did: func(w *world) *plan.Object {
+			did: func(w *testbed) *plan.Object {
 				o := w.did(plan.OpUpdate, slow, fast)
 				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}}}
 				return o
 			},
-			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			entry:  func(w *testbed) []state.Entry { return []state.Entry{w.recorded(fast)} },
 			reason: "the change that a, b had made to data.mode", desired: 1,
 		},
 		"a hotfix": {
-			did: func(w *world) *plan.Object {
+			did: func(w *testbed) *plan.Object {
 				o := w.did(plan.OpUpdate, fast, slow)
 				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "kubectl-edit"}}}}
 				return o
 			},
-			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			entry:  func(w *testbed) []state.Entry { return []state.Entry{w.recorded(fast)} },
 			reason: "the change that kubectl-edit had made to data.mode", desired: 1,
 		},
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		c.did(w)
 		b := w.back(c.entry(w)...)
 		require.Len(t, b.Lost, 1, name)
@@ -203,7 +203,7 @@ func TestRollbackReportsLosses(t *testing.T) {
 }
 
 func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	o := w.did(plan.OpUpdate, slow, fast)
 	w.run.Written = nil
 	b := w.back(w.recorded(fast))
@@ -224,7 +224,7 @@ func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
 		return "{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: x}, spec: {template: {spec: {containers: [{image: " + image + "}]}}}, status: " + status + "}"
 	}
 	for _, ready := range []bool{true, false} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		o := w.did(plan.OpUpdate, job("b", ready), job("a", ready))
 		b := w.back(w.recorded(job("a", ready)))
 		require.Empty(t, b.Lost)
@@ -237,7 +237,7 @@ func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
 
 func TestTakenOverObjectGetsItsEarlierValues(t *testing.T) {
 	for name, wasAnnounced := range map[string]bool{"at the first attempt": false, "after a run that didn't reach it": true} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		o := w.did(plan.OpUpdate, slow, fast)
 		o.Untracked = !wasAnnounced
 		o.Diff.Before = o.Live
@@ -255,7 +255,7 @@ func TestTakenOverObjectGetsItsEarlierValues(t *testing.T) {
 }
 
 func TestEarlierValuesOfATakeoverAreHiddenLikeTheDesiredOnes(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	o := w.did(plan.OpUpdate, slow, fast)
 	o.Untracked = true
 	o.Diff.Before = o.Live
@@ -298,7 +298,7 @@ func TestObjectsFollowTheDefinitionThatStays(t *testing.T) {
 		"only its name has changed":   {"None", false, []string{"v2"}},
 		"a webhook converts it":       {"Webhook", false, nil},
 	} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		earlier := fmt.Sprintf(definition, "None", true)
 		w.did(plan.OpUpdate, fmt.Sprintf(definition, c.strategy, c.isServed), earlier)
 		w.did(plan.OpUpdate, strings.Replace(widget, "v1", "v2", 1), widget)
@@ -315,7 +315,7 @@ func TestObjectsFollowTheDefinitionThatStays(t *testing.T) {
 
 func TestFieldThatAKilledRunRemovedIsNoLostHotfix(t *testing.T) {
 	for lost, authors := range [][]compare.Author{nil, {{Manager: "kubectl-edit"}}} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		o := w.did(plan.OpUpdate, fast, slow)
 		o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: authors}}
 		before := state.RecordOf("m", []state.Entry{w.recorded(fast)})
@@ -324,13 +324,13 @@ func TestFieldThatAKilledRunRemovedIsNoLostHotfix(t *testing.T) {
 	}
 }
 
-func TestDeletedGiverWithoutARecordedBodyReturnsFromItsLiveValues(t *testing.T) {
+func TestDeletedCurrentHolderWithoutARecordedBodyReturnsFromItsLiveValues(t *testing.T) {
 	for secrecy, restored := range map[state.Secrecy]int{state.HiddenKnown: 1, state.HiddenUnread: 0} {
-		w := newWorld(t)
+		w := newTestbed(t)
 		e := w.recorded(fast)
-		giver := w.did(plan.OpDelete, "", fast)
-		giver.Key = e.Key
-		giver.Handover.IsGiver = true
+		currentHolder := w.did(plan.OpDelete, "", fast)
+		currentHolder.Key = e.Key
+		currentHolder.Handover.IsCurrentHolder = true
 		e.Body = nil
 		e.Secrecy = secrecy
 		b := w.back(e)

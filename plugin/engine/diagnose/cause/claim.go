@@ -22,7 +22,7 @@ func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstruct
 		switch {
 		case err != nil:
 		case claim == nil:
-			return Root{l.DescribeLack(nil), CureLink(l, nil)}
+			return Root{l.DescribeLack(nil), SuggestLinkRemedy(l, nil)}
 		default:
 			root := f.explainClaim(ctx, &unstructured.Unstructured{Object: claim})
 			if root.Text != "" {
@@ -36,7 +36,7 @@ func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstruct
 // explainClaim returns no root for a claim that has a volume, or that only waits for its first Pod.
 func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructured) Root {
 	if claim.GetDeletionTimestamp() != nil {
-		return Root{"PVC " + claim.GetName() + ": " + readiness.Deletion(claim.Object), CureDeletedClaim(claim)}
+		return Root{"PVC " + claim.GetName() + ": " + readiness.Deletion(claim.Object), SuggestClaimRemedy(claim)}
 	}
 	if fields.TextAt(claim.Object, "status", "phase") != "Pending" {
 		return Root{}
@@ -45,7 +45,7 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true })
 	if root.Text != "" {
 		class := fields.TextAt(claim.Object, "spec", "storageClassName")
-		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the PVC with another class", []string{"get", "storageclasses"}}}
+		return Root{prefix + root.Text, Remedy{"create StorageClass " + class + ", or recreate the PVC with another class", []string{"get", "storageclasses"}}}
 	}
 	events, err := f.Pods.ListEvents(ctx, claim)
 	telling := slices.IndexFunc(events, readiness.Event.IsWarning)
@@ -57,10 +57,10 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	if err != nil || telling < 0 {
 		return Root{}
 	}
-	return Root{prefix + events[telling].Message, Cure{"check the class of the PVC, and its provisioner", []string{"get", "storageclasses"}}}
+	return Root{prefix + events[telling].Message, Remedy{"check the class of the PVC, and its provisioner", []string{"get", "storageclasses"}}}
 }
 
-// CureDeletedClaim returns the step for a terminating claim.
-func CureDeletedClaim(claim *unstructured.Unstructured) Cure {
-	return Cure{"save its data before its last Pod ends", SpellDescribe(claim)}
+// SuggestClaimRemedy returns the step for a terminating claim.
+func SuggestClaimRemedy(claim *unstructured.Unstructured) Remedy {
+	return Remedy{"save its data before its last Pod ends", SpellDescribe(claim)}
 }

@@ -137,7 +137,7 @@ func (f Finder) findOwn(ctx context.Context, live *unstructured.Unstructured, re
 // addRoot puts the root first. Without a Pod, it replaces the warning that has led to it.
 func (f Finder) addRoot(c *Cause, root Root) {
 	root.Text = f.Logs.Scrub(root.Text)
-	root.Cure.Advice = f.Logs.Scrub(root.Cure.Advice)
+	root.Remedy.Advice = f.Logs.Scrub(root.Remedy.Advice)
 	c.Root = root
 	if root.Text == "" {
 		return

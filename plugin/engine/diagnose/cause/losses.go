@@ -35,12 +35,12 @@ func (f Finder) addLoss(ctx context.Context, c *Cause, live *unstructured.Unstru
 		return
 	}
 	text := "earlier Pod " + loss.Name + ": " + describeLoss(loss)
-	hasReason := c.Root.Text != "" || c.Root.Cure.Advice != "" || c.Trouble.HasOwnReason()
+	hasReason := c.Root.Text != "" || c.Root.Remedy.Advice != "" || c.Trouble.HasOwnReason()
 	// A workload that keeps running has a moment without a Pod in each drain.
 	mayLead := loss.IsForced || kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Ends
 	if mayLead && !hasReason {
 		c.IsOfLostPod = !c.IsKnown()
-		f.addRoot(c, Root{Text: text, Cure: cureLoss(loss, live.GetNamespace())})
+		f.addRoot(c, Root{Text: text, Remedy: suggestLossRemedy(loss, live.GetNamespace())})
 		return
 	}
 	c.Brief = append(slices.Clip(c.Brief), text)
@@ -102,7 +102,7 @@ func (f Finder) ExplainLoss(ctx context.Context, live *unstructured.Unstructured
 		c.Details = f.listWarnings(ctx, l.Pod, l.Message, unlockErr == nil)
 		f.scrub(c.Details)
 	}
-	f.addRoot(&c, Root{Text: describeLoss(l), Cure: cureLoss(l, live.GetNamespace())})
+	f.addRoot(&c, Root{Text: describeLoss(l), Remedy: suggestLossRemedy(l, live.GetNamespace())})
 	return c
 }
 
@@ -118,17 +118,17 @@ func hideOutput(e readiness.Event) readiness.Event {
 
 const evictionAdvice = "raise its request or limit for that resource, or relieve its node"
 
-// cureLoss returns the next step after a loss.
-func cureLoss(l readiness.Loss, namespace string) Cure {
+// suggestLossRemedy returns the next step after a loss.
+func suggestLossRemedy(l readiness.Loss, namespace string) Remedy {
 	command := []string{"get", "events", "--field-selector", "involvedObject.name=" + l.Name, "-n", namespace}
 	if l.Pod != nil {
 		command = SpellDescribe(l.Pod)
 	}
 	switch {
 	case l.IsEviction():
-		return Cure{evictionAdvice, command}
+		return Remedy{evictionAdvice, command}
 	case l.IsPreemption():
-		return Cure{"give its Pods a higher priority, or add nodes", []string{"get", "priorityclasses"}}
+		return Remedy{"give its Pods a higher priority, or add nodes", []string{"get", "priorityclasses"}}
 	}
-	return Cure{"read the events of that Pod", command}
+	return Remedy{"read the events of that Pod", command}
 }

@@ -21,35 +21,35 @@ import (
 // can't be read is no root, and the Pod's own reason then stands.
 type Root struct {
 	// Text is empty if the Pod's own reason names that object.
-	Text string
-	Cure Cure
+	Text   string
+	Remedy Remedy
 }
 
-// Cure is the next step against a trouble.
-type Cure struct {
+// Remedy is the next step against a trouble.
+type Remedy struct {
 	Advice string
 	// Command has the arguments for kubectl. It may be nil.
 	Command []string
 }
 
 // Spell returns the step in one line.
-func (c Cure) Spell(with Commands) string {
+func (c Remedy) Spell(with Commands) string {
 	if c.Command == nil {
 		return c.Advice
 	}
 	return c.Advice + ": " + with.Kubectl(c.Command...)
 }
 
-// CureLink returns the step that mends a link to a named object. target is nil if it doesn't exist.
-func CureLink(l links.Link, target map[string]any) Cure {
+// SuggestLinkRemedy returns the step that mends a link to a named object. target is nil if it doesn't exist.
+func SuggestLinkRemedy(l links.Link, target map[string]any) Remedy {
 	name := l.Target.Kind + " " + l.Target.Name
 	switch {
 	case target == nil:
-		return Cure{Advice: "create " + name + ", or correct that name in the files"}
+		return Remedy{Advice: "create " + name + ", or correct that name in the files"}
 	case len(l.Keys) > 0:
-		return Cure{Advice: "add the key to " + name + ", or correct it in the files"}
+		return Remedy{Advice: "add the key to " + name + ", or correct it in the files"}
 	default:
-		return Cure{"use a port of " + name, SpellDescribe(&unstructured.Unstructured{Object: target})}
+		return Remedy{"use a port of " + name, SpellDescribe(&unstructured.Unstructured{Object: target})}
 	}
 }
 
@@ -94,10 +94,10 @@ func (f Finder) findBehindPod(ctx context.Context, t readiness.Trouble, siblings
 	case strings.Contains(t.Waiting, "ImagePull"):
 		root := f.findBrokenLink(ctx, pod, func(l links.Link) bool { return l.Use == links.AsPullSecret })
 		if root.Text != "" { // the image may be public, and only mistyped
-			return Root{Cure: Cure{Advice: "check the name and tag of the image. Its pull " + root.Text}}
+			return Root{Remedy: Remedy{Advice: "check the name and tag of the image. Its pull " + root.Text}}
 		}
 	case t.Fault.Text != "" && t.Ending == readiness.NotEnded:
-		return Root{Cure: f.findBrokenLink(ctx, pod, func(l links.Link) bool { return l.IsContent() }).Cure}
+		return Root{Remedy: f.findBrokenLink(ctx, pod, func(l links.Link) bool { return l.IsContent() }).Remedy}
 	case t.Container == "" && !t.IsBroken():
 		return f.findBrokenNode(ctx, pod)
 	}
@@ -114,7 +114,7 @@ func (f Finder) findBrokenLink(
 		}
 		target, err := f.Pods.Get(ctx, l.Target)
 		if err == nil && l.DescribeLack(target) != "" {
-			return Root{l.DescribeLack(target), CureLink(l, target)}
+			return Root{l.DescribeLack(target), SuggestLinkRemedy(l, target)}
 		}
 	}
 	return Root{}
@@ -127,15 +127,15 @@ func (f Finder) explainRefusal(ctx context.Context, live *unstructured.Unstructu
 		return (l.Use == links.AsAccount || l.Use == links.AsClass) && strings.Contains(refusal, l.Target.Name)
 	})
 	if root.Text != "" {
-		return Root{prefix + root.Text, root.Cure}
+		return Root{prefix + root.Text, root.Remedy}
 	}
 	if _, reason, found := strings.Cut(refusal, " is forbidden: "); found { // before it is the random name of a Pod
 		refusal = reason
 	}
 	if strings.Contains(refusal, "quota") {
-		return Root{prefix + refusal, Cure{"raise the quota, or fit the Pods into it", []string{"describe", "resourcequotas", "-n", live.GetNamespace()}}}
+		return Root{prefix + refusal, Remedy{"raise the quota, or fit the Pods into it", []string{"describe", "resourcequotas", "-n", live.GetNamespace()}}}
 	}
-	return Root{prefix + refusal, Cure{Advice: "fix the Pod template, or the policy that refuses its Pods"}}
+	return Root{prefix + refusal, Remedy{Advice: "fix the Pod template, or the policy that refuses its Pods"}}
 }
 
 func (f Finder) explainTermination(ctx context.Context, pod *unstructured.Unstructured) Root {
@@ -153,7 +153,7 @@ func (f Finder) explainTermination(ctx context.Context, pod *unstructured.Unstru
 	}
 	return Root{
 		"Pod " + pod.GetName() + " doesn't terminate: it is " + readiness.DeletionHolders(pod.Object),
-		Cure{
+		Remedy{
 			"check the controller of that finalizer. If it no longer exists, remove the finalizer",
 			newArguments("patch", pod, "-p", `{"metadata":{"finalizers":null}}`),
 		},
@@ -168,7 +168,7 @@ func (f Finder) findBrokenNode(ctx context.Context, pod *unstructured.Unstructur
 	node, err := f.Pods.Get(ctx, object.Ref{Kind: "Node", Name: name})
 	ready := readiness.FindCondition(node, "Ready")
 	if err == nil && ready.Status != "" && ready.Status != "True" {
-		return Root{"node " + name + " of Pod " + pod.GetName() + " isn't ready: " + ready.Text(), Cure{"check the node", []string{"describe", "node/" + name}}}
+		return Root{"node " + name + " of Pod " + pod.GetName() + " isn't ready: " + ready.Text(), Remedy{"check the node", []string{"describe", "node/" + name}}}
 	}
 	return Root{}
 }
@@ -183,7 +183,7 @@ func findBlockingSibling(pod *unstructured.Unstructured, siblings []readiness.Po
 		if old >= 0 && strings.Contains(message, held[0]) {
 			return Root{
 				"the new Pod can't be scheduled, and the old Pod " + siblings[old].GetName() + " may hold " + held[1],
-				Cure{Advice: "let old Pods stop first, with maxUnavailable: 1 or the strategy Recreate"},
+				Remedy{Advice: "let old Pods stop first, with maxUnavailable: 1 or the strategy Recreate"},
 			}
 		}
 	}

@@ -59,8 +59,8 @@ func (c Cause) Advise(with Commands) Advice {
 	switch {
 	case c.Trouble.NeedsDeletion:
 		return Advice{Step: advice.Step, Failed: true, Next: with.spell("delete", c.Trouble.Pod.Unstructured)}
-	case c.Root.Cure.Advice != "":
-		return Advice{Step: advice.Step, Failed: true, Next: c.Root.Cure.Spell(with)}
+	case c.Root.Remedy.Advice != "":
+		return Advice{Step: advice.Step, Failed: true, Next: c.Root.Remedy.Spell(with)}
 	default:
 		return advice
 	}

@@ -107,7 +107,7 @@ func (f Finder) Find(ctx context.Context, recorded *unstructured.Unstructured, c
 		Restart:                s.findRestart(),
 		HasAdmittedMemoryLimit: slices.ContainsFunc(items, s.isAdmittedMemoryLimit),
 	}
-	result.Repair.Cure.Advice = s.Masker.Scrub(result.Repair.Cure.Advice)
+	result.Repair.Remedy.Advice = s.Masker.Scrub(result.Repair.Remedy.Advice)
 	if len(items)+len(s.unchecked) == 0 {
 		return result
 	}

@@ -128,7 +128,7 @@ func TestRepairFollowsFromTheTimeOfTheTrouble(t *testing.T) {
 	} {
 		repair := findAfterTwoReleases(t, c.objects).Repair
 		assert.Equal(t, c.rollbackTo, repair.RollbackTo, name)
-		assert.Equal(t, strings.TrimPrefix(c.command, "kubectl "), strings.Join(repair.Cure.Command, " "), name)
+		assert.Equal(t, strings.TrimPrefix(c.command, "kubectl "), strings.Join(repair.Remedy.Command, " "), name)
 	}
 }
 

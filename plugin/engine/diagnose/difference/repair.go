@@ -24,8 +24,8 @@ type Repair struct {
 	// RollbackTo is the revision to return to. Created has the objects that the later releases have created.
 	RollbackTo int
 	Created    []object.Ref
-	// Cure is a step with kubectl.
-	Cure cause.Cure
+	// Remedy is a step with kubectl.
+	Remedy cause.Remedy
 }
 
 func (s *search) chooseRepair(ctx context.Context, b baseline, items []item) Repair {
@@ -127,13 +127,13 @@ func (s *search) supportsRollout() bool {
 // findRestart returns the arguments of kubectl that replace a Pod which is older than its restored settings or template, or nil.
 func (s *search) findRestart() []string {
 	if s.trouble.NeedsDeletion && s.Past.current().RollbackTo > 0 {
-		return newRepair("", "delete", object.RefOf(s.trouble.Pod.Object)).Cure.Command
+		return newRepair("", "delete", object.RefOf(s.trouble.Pod.Object)).Remedy.Command
 	}
 	setting := findNewest(s.restored, func(item) bool { return true })
 	if s.trouble.Pod.Unstructured == nil || s.lacksSiblings || !s.hasMissed(setting) {
 		return nil
 	}
-	return s.restart(setting).Cure.Command
+	return s.restart(setting).Remedy.Command
 }
 
 // hasMissed reports whether the Pod is older than a change of its settings, and didn't begin to fail with it.
@@ -156,5 +156,5 @@ func (s *search) undoRelease(b baseline, items []item) Repair {
 
 func newRepair(advice, verb string, ref object.Ref, flags ...string) Repair {
 	command := append(strings.Fields(verb), strings.ToLower(ref.Kind)+"/"+ref.Name, "-n", ref.Namespace)
-	return Repair{Cure: cause.Cure{Advice: advice, Command: append(command, flags...)}}
+	return Repair{Remedy: cause.Remedy{Advice: advice, Command: append(command, flags...)}}
 }

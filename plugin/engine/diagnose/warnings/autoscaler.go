@@ -23,28 +23,28 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 	spec := fields.MapAt(live.Object, "spec")
 	for _, c := range listScalerConditions(live) {
 		text := "it can't scale: " + c.Message
-		var cure cause.Cure
+		var remedy cause.Remedy
 		isAtMaximum := c.Type == "ScalingLimited" && c.Status == "True" && c.Reason == "TooManyReplicas"
 		switch {
 		case c.Type == "AbleToScale" && c.Status == "False":
-			cure = cause.Cure{Advice: "check its scaleTargetRef", Command: cause.SpellDescribe(live)}
+			remedy = cause.Remedy{Advice: "check its scaleTargetRef", Command: cause.SpellDescribe(live)}
 		case c.Type == "ScalingActive" && strings.Contains(c.Message, "missing request"):
-			cure = cause.Cure{Advice: "give each container of its workload a request for that resource"}
+			remedy = cause.Remedy{Advice: "give each container of its workload a request for that resource"}
 		case c.Type == "ScalingActive" && c.Status == "False" && c.Reason != "ScalingDisabled": // that is a workload without replicas
-			cure = cause.Cure{
+			remedy = cause.Remedy{
 				Advice:  "check that a server for its metrics is installed and available",
 				Command: []string{"get", "apiservices"},
 			}
 		case isAtMaximum && spec["minReplicas"] != spec["maxReplicas"]:
 			text = fmt.Sprintf("it can't scale: the load needs more than its maxReplicas of %v", spec["maxReplicas"])
-			cure = cause.Cure{
+			remedy = cause.Remedy{
 				Advice:  "raise maxReplicas, or find the reason of the load",
 				Command: cause.SpellDescribe(live),
 			}
 		default:
 			continue
 		}
-		return []finding{{kind: "autoscaler", text: text, cure: cure}}
+		return []finding{{kind: "autoscaler", text: text, remedy: remedy}}
 	}
 	return nil
 }

@@ -31,12 +31,12 @@ func checkCertificate(secret map[string]any, now time.Time) []finding {
 		return nil
 	}
 	margin := minValidity
-	cure := cause.Cure{Advice: "renew the certificate"}
+	remedy := cause.Remedy{Advice: "renew the certificate"}
 	ref := object.RefOf(secret)
 	if fields.TextAt(secret, "metadata", "annotations", "cert-manager.io/certificate-name") != "" {
 		// A healthy certificate may live for a day. cert-manager renews it when a third of its life is left.
 		margin = min(margin, certificate.NotAfter.Sub(certificate.NotBefore)/4)
-		cure = cause.Cure{
+		remedy = cause.Remedy{
 			Advice:  "find out why cert-manager doesn't renew it",
 			Command: []string{"describe", "certificates.cert-manager.io", "-n", ref.Namespace},
 		}
@@ -50,7 +50,7 @@ func checkCertificate(secret map[string]any, now time.Time) []finding {
 	}
 	end := certificate.NotAfter.UTC().Format("2006-01-02 at 15:04 MST")
 	text := fmt.Sprintf("the certificate in Secret %s %s on %s", ref.Name, verb, end)
-	return []finding{{kind: "link", text: text, cure: cure}}
+	return []finding{{kind: "link", text: text, remedy: remedy}}
 }
 
 // checkHosts reports the hosts of an Ingress that name a Secret, and that its certificate doesn't cover.
@@ -74,9 +74,9 @@ func checkHosts(ingress, secret map[string]any) []finding {
 		return nil
 	}
 	return []finding{{
-		kind: "link",
-		text: "the certificate in Secret " + name + " doesn't cover " + wording.List(uncovered, maxHosts),
-		cure: cause.Cure{Advice: "get a certificate for these hosts, or correct them in spec.tls"},
+		kind:   "link",
+		text:   "the certificate in Secret " + name + " doesn't cover " + wording.List(uncovered, maxHosts),
+		remedy: cause.Remedy{Advice: "get a certificate for these hosts, or correct them in spec.tls"},
 	}}
 }
 

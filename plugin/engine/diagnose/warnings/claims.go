@@ -42,10 +42,10 @@ func (s *search) checkClaims(ctx context.Context, ref object.Ref, live *unstruct
 		}
 		reported.Insert(d.claim.GetName())
 		found = append(found, finding{
-			kind: "link",
-			text: "PVC " + d.claim.GetName() + " is being deleted, and only lasts while its Pods run",
-			time: d.claim.GetDeletionTimestamp().Time,
-			cure: cause.CureDeletedClaim(d.claim),
+			kind:   "link",
+			text:   "PVC " + d.claim.GetName() + " is being deleted, and only lasts while its Pods run",
+			time:   d.claim.GetDeletionTimestamp().Time,
+			remedy: cause.SuggestClaimRemedy(d.claim),
 		})
 	}
 	return found

@@ -40,7 +40,7 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 		return []finding{{
 			kind:    "link",
 			text:    "it has no ready Pod: Pod " + pod.GetName(),
-			cure:    cause.Cure{Advice: "check that Pod", Command: cause.SpellDescribe(pod)},
+			remedy:  cause.Remedy{Advice: "check that Pod", Command: cause.SpellDescribe(pod)},
 			explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, pod, "") },
 		}}
 	default:
@@ -77,11 +77,11 @@ func (s *search) checkSelector(
 	if own != nil && len(own.Find(wanted.AsSelectorPreValidated())) > 0 {
 		return nil
 	}
-	cure := cause.Cure{
+	remedy := cause.Remedy{
 		Advice:  "compare its selector with the labels of the Pods",
 		Command: []string{"get", "pods", "--show-labels", "-n", ref.Namespace},
 	}
-	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
+	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), remedy: remedy}
 	for _, kind := range kinds.ListLastingWorkloads() {
 		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)
 		if s.hasFailed(kind.Kind, err) && (kind.Kind == kinds.Deployment.Kind || cluster.IsFailedRead(err)) { // roles often lack the rarer kinds

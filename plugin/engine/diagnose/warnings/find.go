@@ -41,8 +41,8 @@ type Warning struct {
 type finding struct {
 	kind, text string
 	time       time.Time
-	cure       cause.Cure
-	// explain finds the rest of the text and a better cure. It may be nil.
+	remedy     cause.Remedy
+	// explain finds the rest of the text and a better remedy. It may be nil.
 	explain func(context.Context, cause.Finder) cause.Cause
 	// usesHeadline is set if text doesn't name the object that the cause is about.
 	usesHeadline bool
@@ -150,7 +150,7 @@ func (s *search) complete(ctx context.Context, found []finding) []Warning {
 			return Warning{
 				Type:    f.kind,
 				Message: "a warning can't be masked: " + err.Error(),
-				Advise:  cause.Cure{Advice: "try again"}.Spell,
+				Advise:  cause.Remedy{Advice: "try again"}.Spell,
 			}
 		}
 		finder.ShowsLogs = finder.ShowsLogs && f.mayReadLog
@@ -159,8 +159,8 @@ func (s *search) complete(ctx context.Context, found []finding) []Warning {
 }
 
 func (f finding) toWarning(ctx context.Context, finder cause.Finder) Warning {
-	f.cure.Advice = finder.Logs.Scrub(f.cure.Advice)
-	w := Warning{Type: f.kind, Message: finder.Logs.Scrub(f.text), Time: f.time, Advise: f.cure.Spell}
+	f.remedy.Advice = finder.Logs.Scrub(f.remedy.Advice)
+	w := Warning{Type: f.kind, Message: finder.Logs.Scrub(f.text), Time: f.time, Advise: f.remedy.Spell}
 	if f.explain == nil {
 		return w
 	}

@@ -89,7 +89,7 @@ func reportJob(job *unstructured.Unstructured, state string) []finding {
 		kind:    "job",
 		text:    "Job " + job.GetName() + " " + state,
 		time:    job.GetCreationTimestamp().Time,
-		cure:    cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(job)},
+		remedy:  cause.Remedy{Advice: "read its events", Command: cause.SpellDescribe(job)},
 		explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, job, "") },
 	}}
 }
@@ -142,8 +142,8 @@ func (s *search) findSkippedRun(
 			}
 			return reportJob(jobs[0], "still runs, so the next one can't start")
 		case slices.Contains(failureReasons, e.Reason):
-			cure := cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(cron)}
-			return []finding{{kind: "job", text: "its Job can't start: " + e.Message, time: e.Last, cure: cure}}
+			remedy := cause.Remedy{Advice: "read its events", Command: cause.SpellDescribe(cron)}
+			return []finding{{kind: "job", text: "its Job can't start: " + e.Message, time: e.Last, remedy: remedy}}
 		}
 	}
 	return nil
@@ -157,8 +157,8 @@ func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Un
 	if hasJob || deletesJobsAtOnce(cron) || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
 		return nil
 	}
-	cure := cause.Cure{Advice: "keep failed Jobs for longer, and read its events", Command: cause.SpellDescribe(cron)}
-	return []finding{{kind: "job", text: "its last Job was deleted without a success", time: scheduled, cure: cure}}
+	remedy := cause.Remedy{Advice: "keep failed Jobs for longer, and read its events", Command: cause.SpellDescribe(cron)}
+	return []finding{{kind: "job", text: "its last Job was deleted without a success", time: scheduled, remedy: remedy}}
 }
 
 // deletesJobsAtOnce reports a time to live of 0. The controller may then miss a success.

@@ -44,8 +44,8 @@ func findUndeclaredPort(ports []links.Link, selected []view.Pod) []finding {
 	for _, l := range broken {
 		if !links.IsNumber(l.Port) || len(broken) == len(ports) {
 			declared := strings.Join(sets.List(links.ListPorts(fields.MapAt(selected[0].Object, "spec"))), ", ")
-			cure := cause.Cure{Advice: "correct its targetPort. The Pods declare " + cmp.Or(declared, "no port")}
-			return []finding{{kind: "link", text: "none of its Pods declares its target port " + l.Port, cure: cure}}
+			remedy := cause.Remedy{Advice: "correct its targetPort. The Pods declare " + cmp.Or(declared, "no port")}
+			return []finding{{kind: "link", text: "none of its Pods declares its target port " + l.Port, remedy: remedy}}
 		}
 	}
 	return nil
@@ -64,11 +64,11 @@ func findStrayPods(ports []links.Link, selected []view.Pod) []finding {
 			getsRequests := readiness.IsPodReady(pod.Object) && pod.GetDeletionTimestamp() == nil
 			if getsRequests && !listening.Has(owner) {
 				text := fmt.Sprintf("it also selects %s %s, which doesn't declare port %s", owner.Kind, owner.Name, l.Port)
-				cure := cause.Cure{
+				remedy := cause.Remedy{
 					Advice:  "add a label to its selector that only the serving Pods have",
 					Command: []string{"get", "pods", "--show-labels", "-n", owner.Namespace},
 				}
-				return []finding{{kind: "link", text: text, cure: cure}}
+				return []finding{{kind: "link", text: text, remedy: remedy}}
 			}
 		}
 	}

@@ -22,10 +22,10 @@ func (s *search) checkReplicas(ctx context.Context, ref object.Ref, _ *unstructu
 	if s.hasFailed("autoscalers", err) || isAutoscaled {
 		return nil
 	}
-	cure := cause.Cure{
+	remedy := cause.Remedy{
 		Advice:  "start it again",
 		Command: []string{"scale", strings.ToLower(ref.Kind) + "/" + ref.Name, "--replicas", strconv.Itoa(count), "-n", ref.Namespace},
 	}
 	text := "it was scaled to zero, but was applied with " + wording.Count(count, "replica")
-	return []finding{{kind: "replicas", text: text, cure: cure}}
+	return []finding{{kind: "replicas", text: text, remedy: remedy}}
 }

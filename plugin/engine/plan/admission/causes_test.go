@@ -108,7 +108,7 @@ func TestRefusalMayDependOnAnotherChange(t *testing.T) {
 	}
 }
 
-func TestOnlyACollisionMakesAGiverGoFirst(t *testing.T) {
+func TestOnlyACollisionMakesACurrentHolderGoFirst(t *testing.T) {
 	const taken = "provided port is already allocated"
 	for err, want := range map[error]bool{
 		invalidate(taken):                     true,

@@ -12,7 +12,7 @@ import (
 )
 
 // collisionWords matches the refusals of a value that another object has. It must match no other rule about hosts,
-// since that rule would also refuse the restoration of the giver.
+// since that rule would also refuse the restoration of the current holder.
 var collisionWords = regexp.MustCompile(`(?i)already|conflict|duplicate|unique|in use|used by|taken|claimed|colli[ds]|overlap|only once|twice`)
 
 // IsCollisionWith reports whether the server refuses the object because another one has a value.

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// census sorts the members of a cascade.
-type census struct {
+// sortedMembers has the members of a cascade, sorted by who still needs them.
+type sortedMembers struct {
 	// desired are in the files or left out of the run, kept have a keep mark, and recorded are those of other manifests.
 	desired, kept []object.Ref
 	recorded      map[string][]object.Ref
@@ -38,7 +38,7 @@ func describeCascades(ctx context.Context, c *check) {
 		if !isChecked(o) {
 			continue
 		}
-		found := &census{desired: staying.listInside(o), recorded: map[string][]object.Ref{}}
+		found := &sortedMembers{desired: staying.listInside(o), recorded: map[string][]object.Ref{}}
 		for _, m := range c.cascades[o].members {
 			c.count(ctx, o, m, found)
 			if staying.all.Has(m.ref) && !Contains(o.Ref, o.Live, m.ref) {
@@ -70,8 +70,8 @@ func listContents(o *plan.Object, taken cascade) plan.Contents {
 	return contents
 }
 
-// count adds one member of an object's cascade to its census.
-func (c *check) count(ctx context.Context, o *plan.Object, m member, found *census) {
+// count adds one member of an object's cascade to its sortedMembers.
+func (c *check) count(ctx context.Context, o *plan.Object, m member, found *sortedMembers) {
 	if isKept(o, m) {
 		found.kept = append(found.kept, m.ref)
 	}
@@ -117,7 +117,7 @@ func (c *check) isRecorded(ref object.Ref) bool {
 }
 
 // describeContents returns a note about the objects other than claims that go with an object, or "".
-func (c *check) describeContents(o *plan.Object, found *census) string {
+func (c *check) describeContents(o *plan.Object, found *sortedMembers) string {
 	taken := c.cascades[o]
 	_, isCreated := c.findCreated(o)
 	switch {
@@ -175,7 +175,7 @@ func checkCascades(_ context.Context, c *check) {
 
 // describeProtected names the objects that must stay, or returns "". isPartial is set if the user has
 // left objects out.
-func (found *census) describeProtected(isPartial bool) string {
+func (found *sortedMembers) describeProtected(isPartial bool) string {
 	var parts []string
 	if len(found.desired) > 0 && isPartial {
 		parts = append(parts, wording.List(found.desired, maxNames)+", which this run keeps")

@@ -64,7 +64,7 @@ type check struct {
 	plan *plan.Plan
 	// cascades are the result of walk, and censuses that of describeCascades.
 	cascades map[*plan.Object]cascade
-	censuses map[*plan.Object]*census
+	censuses map[*plan.Object]*sortedMembers
 	// failures has the failed read that holds an operation.
 	failures map[*plan.Object]error
 	// byproducts has the objects of controllers that are deleted with the Namespace of a preview.
@@ -81,7 +81,7 @@ func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
 		Gate:            g,
 		plan:            p,
 		cascades:        map[*plan.Object]cascade{},
-		censuses:        map[*plan.Object]*census{},
+		censuses:        map[*plan.Object]*sortedMembers{},
 		byproducts:      map[*plan.Object][]object.Ref{},
 		failures:        map[*plan.Object]error{},
 		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),

@@ -30,8 +30,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// world is a cluster that only lists.
-type world struct {
+// testbed is a cluster that only lists.
+type testbed struct {
 	pods.Client
 	t         *testing.T
 	objects   []*unstructured.Unstructured
@@ -41,11 +41,11 @@ type world struct {
 	requests  int
 }
 
-func (w *world) Mapping(_ context.Context, gk schema.GroupKind, _ string) (cluster.Mapping, error) {
+func (w *testbed) Mapping(_ context.Context, gk schema.GroupKind, _ string) (cluster.Mapping, error) {
 	return cluster.Mapping{GVK: gk.WithVersion("v1"), Namespaced: true}, nil
 }
 
-func (w *world) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+func (w *testbed) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions) ([]*unstructured.Unstructured, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.requests++; m.GVK.Kind == w.forbidden {
@@ -57,13 +57,13 @@ func (w *world) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions
 	return slices.DeleteFunc(slices.Clone(w.objects), func(u *unstructured.Unstructured) bool { return u.GetKind() != m.GVK.Kind }), nil
 }
 
-func (w *world) RefreshNamespacedKinds(context.Context) ([]cluster.Mapping, []error) {
+func (w *testbed) RefreshNamespacedKinds(context.Context) ([]cluster.Mapping, []error) {
 	return []cluster.Mapping{{GVK: schema.GroupVersionKind{Kind: "ConfigMap"}}, {GVK: schema.GroupVersionKind{Kind: "Secret"}}}, nil
 }
 
 // add creates an object in namespace x from "Kind/name", its owners and more YAML fields. Its uid is
 // its name.
-func (w *world) add(kindName, more string, owners ...string) *plan.Object {
+func (w *testbed) add(kindName, more string, owners ...string) *plan.Object {
 	kind, name, _ := strings.Cut(kindName, "/")
 	u := &unstructured.Unstructured{Object: fixture.Body(w.t, fmt.Sprintf(`{apiVersion: %s, kind: %s, metadata: {name: %s, namespace: x, uid: %[3]s}, %s}`, apiVersion(kind), kind, name, more))}
 	for _, owner := range owners {
@@ -84,7 +84,7 @@ func apiVersion(kind string) string {
 	}[kind], "v1")
 }
 
-func (w *world) check(policy Policy, p *plan.Plan, desired ...object.Object) {
+func (w *testbed) check(policy Policy, p *plan.Plan, desired ...object.Object) {
 	Gate{Cluster: w, Pods: pods.NewReader(w), Policy: policy, Desired: desired, FieldManager: "tazuna", FindHolder: func(_ context.Context, ref object.Ref) (string, error) {
 		return map[string]string{"theirs": "shop"}[ref.Name], nil
 	}}.Check(w.t.Context(), p)
@@ -121,7 +121,7 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 		"an operator's unlisted claims": {deleted: "top", forbidden: kinds.PersistentVolumeClaim.Kind, note: "not checked: PVCs that are deleted with their owner in namespace x, because you may not list them"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &world{t: t, forbidden: test.forbidden}
+			w := &testbed{t: t, forbidden: test.forbidden}
 			o := map[string]*plan.Object{"top": w.add("Database/top", ""), "db": w.add("StatefulSet/db", ownsClaims, "Database/top")}[test.deleted]
 			w.add("Database/other", "")
 			w.add("Pod/db-0", "", "StatefulSet/db")
@@ -160,7 +160,7 @@ func TestObjectsInUseStay(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &world{t: t}
+			w := &testbed{t: t}
 			old, web := w.add("ConfigMap/old", ""), w.add("Deployment/web", test.workload)
 			w.add("ReplicaSet/web-1", "", "Deployment/web")
 			w.add("Pod/web-0", mounts+test.pod, "ReplicaSet/web-1")
@@ -178,7 +178,7 @@ func TestObjectsInUseStay(t *testing.T) {
 }
 
 func TestUnlistedPodsAreReportedAndKeepNothing(t *testing.T) {
-	w := &world{t: t, forbidden: "Pod"}
+	w := &testbed{t: t, forbidden: "Pod"}
 	p := &plan.Plan{Objects: []*plan.Object{w.add("ConfigMap/old", "")}}
 	w.check(Policy{KeepUsed: true}, p)
 	assert.Len(t, p.Objects, 1)
@@ -186,14 +186,14 @@ func TestUnlistedPodsAreReportedAndKeepNothing(t *testing.T) {
 }
 
 func TestAPlanWithoutDeletionsSendsNoRequest(t *testing.T) {
-	w := &world{t: t}
+	w := &testbed{t: t}
 	w.check(Policy{KeepUsed: true}, &plan.Plan{Objects: []*plan.Object{write(w.add("StatefulSet/db", ownsClaims), plan.OpUpdate)}})
 	assert.Zero(t, w.requests)
 }
 
 func TestAStatefulSetIsReplacedByOrphaning(t *testing.T) {
 	for serviceName, deletedPods := range map[string]int{"": 0, "other": 1} {
-		w := &world{t: t}
+		w := &testbed{t: t}
 		db := write(w.add("StatefulSet/db", ownsClaims), plan.OpReplace)
 		fields.MapAt(db.Send, "spec")["serviceName"] = serviceName
 		w.add("Pod/db-0", "", "StatefulSet/db")
@@ -215,23 +215,23 @@ func TestLostFieldsHaveNoValues(t *testing.T) {
 func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 	const flag = "; allow it with --prune-dependents"
 	const definition = `spec: {group: db.example, names: {kind: Database}}`
-	for want, arrange := range map[string]func(w *world) (deleted *plan.Object, others []*plan.Object){
-		"deleting it also deletes ConfigMap x/b, which the files still contain" + flag: func(w *world) (*plan.Object, []*plan.Object) {
+	for want, arrange := range map[string]func(w *testbed) (deleted *plan.Object, others []*plan.Object){
+		"deleting it also deletes ConfigMap x/b, which the files still contain" + flag: func(w *testbed) (*plan.Object, []*plan.Object) {
 			return w.add("ConfigMap/a", ""), []*plan.Object{write(w.add("ConfigMap/b", "", "ConfigMap/a"), plan.OpNone)}
 		},
-		"": func(w *world) (*plan.Object, []*plan.Object) {
+		"": func(w *testbed) (*plan.Object, []*plan.Object) {
 			return w.add("ConfigMap/a", ""), []*plan.Object{write(w.add("ConfigMap/b", "", "ConfigMap/a", "ConfigMap/stays"), plan.OpNone)}
 		},
-		"deleting it also deletes ConfigMap x/c, which the files still contain": func(w *world) (*plan.Object, []*plan.Object) {
+		"deleting it also deletes ConfigMap x/c, which the files still contain": func(w *testbed) (*plan.Object, []*plan.Object) {
 			return w.add("Namespace/x", ""), []*plan.Object{write(w.add("ConfigMap/c", ""), plan.OpNone)}
 		},
-		"deleting it also deletes Database.db.example x/theirs of manifest shop" + flag: func(w *world) (*plan.Object, []*plan.Object) {
+		"deleting it also deletes Database.db.example x/theirs of manifest shop" + flag: func(w *testbed) (*plan.Object, []*plan.Object) {
 			w.add("Database/theirs", "")
 			o := w.add("CustomResourceDefinition/databases", definition)
 			return o, nil
 		},
 	} {
-		w := &world{t: t}
+		w := &testbed{t: t}
 		deleted, others := arrange(w)
 		var desired []object.Object
 		for _, o := range others {
@@ -243,7 +243,7 @@ func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 }
 
 func TestObjectsOfTheClusterAreNotUntracked(t *testing.T) {
-	w := &world{t: t, forbidden: "Secret"}
+	w := &testbed{t: t, forbidden: "Secret"}
 	w.add("ConfigMap/stray", "")
 	w.add("ConfigMap/kube-root-ca.crt", "")
 	w.add("ConfigMap/made", "", "Database/a")
@@ -265,7 +265,7 @@ func TestAReferenceOutsideTheFilesKeepsItsObject(t *testing.T) {
 		"a replacement":                   {plan.OpReplace, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &world{t: t}
+			w := &testbed{t: t}
 			old := w.add("ConfigMap/old", "")
 			web := write(w.add("Deployment/web", `spec: {template: {`+mounts+`}}`), test.op)
 			delete(web.Desired.Body, "spec")

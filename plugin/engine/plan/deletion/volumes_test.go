@@ -44,7 +44,7 @@ func TestAMountedClaimIsNotReplaced(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &world{t: t}
+			w := &testbed{t: t}
 			claim := write(w.add("PersistentVolumeClaim/data", claimSpec), plan.OpReplace)
 			workload := write(w.add("StatefulSet/db", ""), plan.OpNone)
 			pod := w.add("Pod/db-0", test.pod, "StatefulSet/db")
@@ -59,7 +59,7 @@ func TestAMountedClaimIsNotReplaced(t *testing.T) {
 }
 
 func TestThePodOfAHookIsCheckedJustBeforeTheReplacement(t *testing.T) {
-	w := &world{t: t}
+	w := &testbed{t: t}
 	claim := write(w.add("PersistentVolumeClaim/data", claimSpec), plan.OpReplace)
 	hook := w.add("Pod/migrate", runningPod)
 	p := &plan.Plan{Objects: []*plan.Object{claim}}
@@ -71,7 +71,7 @@ func TestThePodOfAHookIsCheckedJustBeforeTheReplacement(t *testing.T) {
 }
 
 func TestAClaimIsOnlyReplacedUncheckedWithoutPermission(t *testing.T) {
-	for want, w := range map[plan.Op]*world{plan.OpReplace: {t: t, forbidden: "Pod"}, plan.OpError: {t: t, failing: "Pod"}} {
+	for want, w := range map[plan.Op]*testbed{plan.OpReplace: {t: t, forbidden: "Pod"}, plan.OpError: {t: t, failing: "Pod"}} {
 		claim := write(w.add("PersistentVolumeClaim/data", claimSpec), plan.OpReplace)
 		p := &plan.Plan{Objects: []*plan.Object{claim}}
 		w.check(Policy{}, p)
@@ -82,7 +82,7 @@ func TestAClaimIsOnlyReplacedUncheckedWithoutPermission(t *testing.T) {
 
 func TestABoundVolumeIsNotReplaced(t *testing.T) {
 	for phase, want := range map[string]plan.Op{"Bound": plan.OpRefuse, "Released": plan.OpReplace, "Available": plan.OpReplace} {
-		w := &world{t: t}
+		w := &testbed{t: t}
 		volume := write(w.add("PersistentVolume/nfs", `spec: {claimRef: {namespace: x, name: data}}, status: {phase: `+phase+`}`), plan.OpReplace)
 		claim := write(w.add("PersistentVolumeClaim/data", claimSpec), plan.OpReplace)
 		w.check(Policy{}, &plan.Plan{Objects: []*plan.Object{volume, claim}})

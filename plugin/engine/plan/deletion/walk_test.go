@@ -48,7 +48,7 @@ func TestGuardsSeeWhatAnOwnerTakesAlong(t *testing.T) {
 		"a failed list of users":    {owned: "ConfigMap/old", failing: "Pod", want: "held"},
 		"a failed list of objects":  {owned: "ConfigMap/old", failing: "Database", byDefinition: true, want: "held"},
 	} {
-		w := &world{t: t, forbidden: c.forbidden, failing: c.failing}
+		w := &testbed{t: t, forbidden: c.forbidden, failing: c.failing}
 		o := w.add("Database/top", "")
 		w.add("StatefulSet/db", "", "Database/top")
 		w.add("Pod/web", mounts, c.podOwners...)
@@ -65,7 +65,7 @@ func TestGuardsSeeWhatAnOwnerTakesAlong(t *testing.T) {
 }
 
 func TestAKeptOwnerKeepsWhatItsPodsNeed(t *testing.T) {
-	w := &world{t: t}
+	w := &testbed{t: t}
 	config := w.add("ConfigMap/old", "")
 	p := &plan.Plan{Objects: []*plan.Object{config, w.add("Database/top", "")}}
 	w.add("Pod/own", mounts, "Database/top")
@@ -76,7 +76,7 @@ func TestAKeptOwnerKeepsWhatItsPodsNeed(t *testing.T) {
 }
 
 func TestAHeldResourceWithAFinalizerHoldsItsOperator(t *testing.T) {
-	w := &world{t: t, failing: "Pod"}
+	w := &testbed{t: t, failing: "Pod"}
 	operator := w.add("Deployment/operator", "")
 	resource := w.add("Database/top", "")
 	fields.MapAt(resource.Live, "metadata")["finalizers"] = []any{"db.example/backup"}
@@ -87,7 +87,7 @@ func TestAHeldResourceWithAFinalizerHoldsItsOperator(t *testing.T) {
 }
 
 func TestAFailedReadStopsAReplacementAndARecheck(t *testing.T) {
-	w := &world{t: t, failing: kinds.PersistentVolumeClaim.Kind}
+	w := &testbed{t: t, failing: kinds.PersistentVolumeClaim.Kind}
 	replaced := write(w.add("Database/top", ""), plan.OpReplace)
 	w.check(Policy{}, &plan.Plan{Objects: []*plan.Object{replaced}})
 	assert.Equal(t, plan.OpError, replaced.Op)
@@ -113,7 +113,7 @@ func TestRollbackOfAnApplication(t *testing.T) {
 		"a failed preview":                    {version: "v4.0.0", err: broken, want: plan.OpError},
 		"a failed preview of the installed":   {version: "v2.0.0", err: broken, want: plan.OpUpdate},
 	} {
-		w := &world{t: t}
+		w := &testbed{t: t}
 		o := write(w.add("Application/shop", `spec: {packageVersion: v3.0.0}, status: {currentVersion: {version: v2.0.0}}`), plan.OpUpdate)
 		o.Diff.FullAfter = o.Send
 		fields.MapAt(o.Send, "spec")["packageVersion"] = c.version

@@ -14,9 +14,9 @@ import (
 )
 
 // findLostAddresses reports the load balancers that give their address back. It needs no request.
-func findLostAddresses(_ context.Context, w *world) (out []finding) {
+func findLostAddresses(_ context.Context, cv *clusterView) (out []finding) {
 	isBalancer := func(body map[string]any) bool { return fields.TextAt(body, "spec", "type") == "LoadBalancer" }
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.Service) || !isBalancer(c.Before) || (c.Op == plan.OpUpdate && isBalancer(c.After)) {
 			continue
 		}

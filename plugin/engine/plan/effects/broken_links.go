@@ -19,7 +19,7 @@ import (
 
 // linkSearch finds the links that work before a plan and not after it. It isn't safe for concurrent use.
 type linkSearch struct {
-	*world
+	*clusterView
 	// onlyPlanned leaves out the sources that the plan doesn't know.
 	onlyPlanned    bool
 	risks          sets.Set[risk]
@@ -33,15 +33,15 @@ type linkSearch struct {
 	suspect  *view.Change
 }
 
-func newLinkSearch(w *world) *linkSearch {
+func newLinkSearch(cv *clusterView) *linkSearch {
 	return &linkSearch{
-		world:    w,
-		risks:    sets.New[risk](),
-		resolved: map[moment]map[linkKey]resolution{beforePlan: {}, afterPlan: {}},
+		clusterView: cv,
+		risks:       sets.New[risk](),
+		resolved:    map[moment]map[linkKey]resolution{beforePlan: {}, afterPlan: {}},
 		plannedTargets: sync.OnceValue(func() map[links.Scope][]object.Ref {
-			return view.IndexByList(w.ListPlanned(), asTarget)
+			return view.IndexByList(cv.ListPlanned(), asTarget)
 		}),
-		oldTargets: sync.OnceValue(func() sets.Set[object.Ref] { return listRequiredTargets(w.ListAllKnown()) }),
+		oldTargets: sync.OnceValue(func() sets.Set[object.Ref] { return listRequiredTargets(cv.ListAllKnown()) }),
 	}
 }
 
@@ -77,9 +77,9 @@ type brokenLink struct {
 
 // findBrokenLinks reports the broken links that no other type of effect covers, and lost rights. All requests
 // without an answer share one finding.
-func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
-	s := newLinkSearch(w)
-	for _, b := range s.findAll(ctx, w.hasOwnCheck) {
+func findBrokenLinks(ctx context.Context, cv *clusterView) (out []finding) {
+	s := newLinkSearch(cv)
+	for _, b := range s.findAll(ctx, cv.hasOwnCheck) {
 		f := warn(b.source, "loses %s: %s", b.Purpose, b.lack).causedBy(b.causes...).noteIf(b.IsOptional)
 		f.quoted = b.live
 		f.mayRepeat = isNeed(b.Row) || b.Use == links.AsClass
@@ -87,7 +87,7 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 	}
 	out = append(out, s.findLostRights(ctx)...)
 	if len(s.failures) > 0 {
-		f := notChecked(cmp.Or(s.suspect, w.ListChanges()[0]).Ref, "broken links", s.failures...)
+		f := notChecked(cmp.Or(s.suspect, cv.ListChanges()[0]).Ref, "broken links", s.failures...)
 		f.isOptional = !slices.ContainsFunc(s.failures, isRequiredRead)
 		out = append(out, f)
 	}
@@ -103,9 +103,9 @@ func isRequiredRead(err error) bool {
 }
 
 // hasOwnCheck reports whether the type endpoints or missing-reference judges a link. source may be nil.
-func (w *world) hasOwnCheck(source *view.Change, l links.Link) bool {
+func (cv *clusterView) hasOwnCheck(source *view.Change, l links.Link) bool {
 	return (l.Use == links.AsEndpoints && !links.IsNumber(l.Port)) ||
-		(isNeed(l.Row) && !w.comparesFiles && source != nil && source.StartsPods())
+		(isNeed(l.Row) && !cv.comparesFiles && source != nil && source.StartsPods())
 }
 
 // findAll judges the links of all objects that stay, except those that skips accepts.

@@ -19,7 +19,7 @@ import (
 
 // creators recognises the objects that hooks, Jobs, operators and StatefulSets create later.
 type creators struct {
-	*world
+	*clusterView
 	// all returns the hooks and the objects of the plan, as they will be.
 	all   func() view.Bodies
 	index func() creatorIndex
@@ -36,21 +36,21 @@ type question struct {
 	isMissing, isNew bool
 }
 
-func newCreators(w *world) *creators {
-	c := &creators{world: w}
+func newCreators(cv *clusterView) *creators {
+	c := &creators{clusterView: cv}
 	c.all = sync.OnceValue(func() view.Bodies {
 		all := view.Bodies{}
-		for _, o := range w.plan.Objects {
+		for _, o := range cv.plan.Objects {
 			if !o.IsRemovedFromFiles() {
 				all[o.Ref] = o.Desired.Body
 			}
 		}
-		for ref, body := range w.hooks {
+		for ref, body := range cv.hooks {
 			all[ref] = body
 		}
 		return all
 	})
-	c.index = sync.OnceValue(func() creatorIndex { return newCreatorIndex(c.all(), w.hooks) })
+	c.index = sync.OnceValue(func() creatorIndex { return newCreatorIndex(c.all(), cv.hooks) })
 	c.bindings = sync.OnceValue(func() map[string]map[object.Ref][]binding { return indexBindings(c.all()) })
 	return c
 }

@@ -17,23 +17,23 @@ import (
 )
 
 // findDataLoss reports workloads that leave their data behind, and volumes that are destroyed.
-func findDataLoss(ctx context.Context, w *world) []finding {
+func findDataLoss(ctx context.Context, cv *clusterView) []finding {
 	var out []finding
-	left := &departures{world: w, refs: w.indexDeparted(), services: sync.OnceValue(w.indexServices)}
-	for _, c := range w.ListChanges() {
+	left := &departures{clusterView: cv, refs: cv.indexDeparted(), services: sync.OnceValue(cv.indexServices)}
+	for _, c := range cv.ListChanges() {
 		if kinds.IsWorkload(c.Ref) && c.After != nil {
-			out = append(out, w.checkStorage(ctx, c, left)...)
+			out = append(out, cv.checkStorage(ctx, c, left)...)
 		}
 		if kinds.IsApplication(c.Ref) && c.Op == plan.OpUpdate {
-			out = append(out, w.checkApplication(ctx, c)...)
+			out = append(out, cv.checkApplication(ctx, c)...)
 			continue
 		}
-		if w.plan.IsOfHelm {
-			out = append(out, w.checkUnguardedData(ctx, c)...)
+		if cv.plan.IsOfHelm {
+			out = append(out, cv.checkUnguardedData(ctx, c)...)
 			continue
 		}
 		for _, claim := range c.ListLostClaims() {
-			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
+			out = append(out, cv.checkDeletedClaim(ctx, claim, c)...)
 		}
 	}
 	return out
@@ -88,10 +88,10 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 
 // checkStorage compares the volumes of a workload with its former ones. A new workload is compared
 // with the workloads that left the files, because it may only have another name.
-func (w *world) checkStorage(ctx context.Context, c *view.Change, left *departures) []finding {
+func (cv *clusterView) checkStorage(ctx context.Context, c *view.Change, left *departures) []finding {
 	after := listStorage(c.Ref, c.After)
 	if c.Before != nil {
-		return w.compareStorage(ctx, c, listStorage(c.Ref, c.Before), after, sameWorkload)
+		return cv.compareStorage(ctx, c, listStorage(c.Ref, c.Before), after, sameWorkload)
 	}
 	if len(after) == 0 {
 		return nil
@@ -102,19 +102,19 @@ func (w *world) checkStorage(ctx context.Context, c *view.Change, left *departur
 		out = append(out, notChecked(c.Ref, "empty volumes", err))
 	}
 	for _, p := range predecessors {
-		out = append(out, w.compareStorage(ctx, c, listStorage(p.ref, p.body), after, p.kinship)...)
+		out = append(out, cv.compareStorage(ctx, c, listStorage(p.ref, p.body), after, p.similarity)...)
 	}
 	return out
 }
 
-func (w *world) compareStorage(ctx context.Context, c *view.Change, before, after []storage, k kinship) []finding {
+func (cv *clusterView) compareStorage(ctx context.Context, c *view.Change, before, after []storage, k similarity) []finding {
 	var out []finding
 	for _, old := range before {
 		next, found := findSuccessor(old, before, after, k)
 		if !found {
 			continue
 		}
-		filled, isEmpty, err := w.inspectClaims(ctx, c.Ref.Namespace, old, next)
+		filled, isEmpty, err := cv.inspectClaims(ctx, c.Ref.Namespace, old, next)
 		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "empty volumes", err))
@@ -126,7 +126,7 @@ func (w *world) compareStorage(ctx context.Context, c *view.Change, before, afte
 }
 
 // findSuccessor returns the volume that takes the place of one whose claims are no longer used.
-func findSuccessor(old storage, before, after []storage, k kinship) (storage, bool) {
+func findSuccessor(old storage, before, after []storage, k similarity) (storage, bool) {
 	if old.claims == nil || slices.ContainsFunc(after, func(s storage) bool { return overlap(s.claims, old.claims) }) {
 		return storage{}, false
 	}
@@ -156,15 +156,15 @@ func overlap(a, b []string) bool {
 }
 
 // inspectClaims describes the bound claims of old, and reports whether next starts without data.
-func (w *world) inspectClaims(
+func (cv *clusterView) inspectClaims(
 	ctx context.Context, namespace string, old, next storage,
 ) (filled []string, isEmpty bool, err error) {
-	live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, namespace)
-	if err != nil && !w.comparesFiles {
+	live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, namespace)
+	if err != nil && !cv.comparesFiles {
 		return nil, false, err
 	}
 	// A claim of the older files counts as bound.
-	isFilled := func(claim map[string]any) bool { return isBound(claim) || (w.comparesFiles && claim != nil) }
+	isFilled := func(claim map[string]any) bool { return isBound(claim) || (cv.comparesFiles && claim != nil) }
 	for _, name := range old.claims {
 		claim := live[newRef(kinds.PersistentVolumeClaim, namespace, name)]
 		if isFilled(claim) {
@@ -176,10 +176,10 @@ func (w *world) inspectClaims(
 		claim := next.template
 		if live[ref] != nil {
 			claim = live[ref]
-		} else if w.Creates(ref) {
-			claim = w.FindChange(ref).After
+		} else if cv.Creates(ref) {
+			claim = cv.FindChange(ref).After
 		}
-		return claim == nil || isFilled(live[ref]) || w.mayHaveData(ref, claim) // a missing claim is another type of effect
+		return claim == nil || isFilled(live[ref]) || cv.mayHaveData(ref, claim) // a missing claim is another type of effect
 	}), nil
 }
 
@@ -190,13 +190,13 @@ func readSize(claim map[string]any) string {
 }
 
 // mayHaveData reports whether a claim is filled from a source, or gets an existing volume.
-func (w *world) mayHaveData(ref object.Ref, claim map[string]any) bool {
+func (cv *clusterView) mayHaveData(ref object.Ref, claim map[string]any) bool {
 	spec := fields.MapAt(claim, "spec")
 	return isBound(claim) ||
 		spec["dataSource"] != nil ||
 		spec["dataSourceRef"] != nil ||
 		spec["selector"] != nil ||
-		w.reservedClaims[ref]
+		cv.reservedClaims[ref]
 }
 
 func describeEmpty(s storage) string {
@@ -213,11 +213,11 @@ func describeClaims(adjectives string, names []string) string {
 	return "the " + adjectives + "PVCs " + wording.List(names, maxNames)
 }
 
-func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *view.Change) []finding {
-	claim, err := w.FindBefore(ctx, ref)
+func (cv *clusterView) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *view.Change) []finding {
+	claim, err := cv.FindBefore(ctx, ref)
 	var volume map[string]any
 	if isBound(claim) {
-		volume, err = w.FindAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))
+		volume, err = cv.FindAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))
 	}
 	policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy")
 	switch {
@@ -231,7 +231,7 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *vi
 }
 
 // checkApplication reports the answer of the packages controller. Without one, it judges by the version.
-func (w *world) checkApplication(ctx context.Context, c *view.Change) (out []finding) {
+func (cv *clusterView) checkApplication(ctx context.Context, c *view.Change) (out []finding) {
 	names := c.NameLostClaims()
 	if len(names) > 0 {
 		out = append(out, warn(c.Ref, "deletes %s with this version and these settings", describeClaims("", names)))
@@ -240,14 +240,14 @@ func (w *world) checkApplication(ctx context.Context, c *view.Change) (out []fin
 		out = append(out, notChecked(c.Ref, "lost PVCs", c.Preview.Err))
 	}
 	if !c.Preview.IsAnswered && kinds.IsDowngrade(c.Live, c.After) {
-		out = append(out, w.checkDowngrade(ctx, c)...)
+		out = append(out, cv.checkDowngrade(ctx, c)...)
 	}
 	return out
 }
 
 // checkDowngrade names the bound claims that the lower version of an Application may lack.
-func (w *world) checkDowngrade(ctx context.Context, c *view.Change) []finding {
-	live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, c.Ref.Namespace)
+func (cv *clusterView) checkDowngrade(ctx context.Context, c *view.Change) []finding {
+	live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, c.Ref.Namespace)
 	if err != nil {
 		return []finding{notChecked(c.Ref, "a destroyed volume", err)}
 	}

@@ -40,9 +40,9 @@ func indexClaimMounts(ref object.Ref, body map[string]any) map[string][]mount {
 
 // findUnmountedClaims reports the workloads that no longer see the data of a claim that stays. An unreadable
 // claim counts as bound, so that --fail-on data needs no further right.
-func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
-	released := sync.OnceValue(w.listReleasedClaims)
-	for _, c := range w.ListChanges() {
+func findUnmountedClaims(ctx context.Context, cv *clusterView) (out []finding) {
+	released := sync.OnceValue(cv.listReleasedClaims)
+	for _, c := range cv.ListChanges() {
 		if !c.IsEdit() || !c.StartsPods() || kinds.IsIdle(c.After) {
 			continue
 		}
@@ -60,10 +60,10 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 			}
 			ref := newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, old.claims[0])
 			text := describeLostMount(describeClaims("", old.claims), oldMounts[ref.Name], mounts[ref.Name])
-			if text == "" || w.Deletes(ref) {
+			if text == "" || cv.Deletes(ref) {
 				continue
 			}
-			live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
+			live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
 			if err != nil || isBound(live[ref]) {
 				out = append(out, warn(c.Ref, "%s", text).noteIf(mounts[ref.Name] == nil && released().Has(ref)))
 			}
@@ -73,12 +73,12 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 }
 
 // listReleasedClaims returns the claims that have left the files, or that move to another workload.
-func (w *world) listReleasedClaims() sets.Set[object.Ref] {
+func (cv *clusterView) listReleasedClaims() sets.Set[object.Ref] {
 	released := sets.New[object.Ref]()
-	for _, l := range w.plan.Leftover {
+	for _, l := range cv.plan.Leftover {
 		released.Insert(l.Ref())
 	}
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		before := indexClaimMounts(c.Ref, c.Before)
 		for name := range indexClaimMounts(c.Ref, c.After) {
 			if before[name] == nil && view.RunsContinuously(c.Ref) {

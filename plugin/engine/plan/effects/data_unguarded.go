@@ -15,8 +15,8 @@ import (
 
 // checkUnguardedData reports all data that a change by Helm deletes. Our own apply would need --prune-protected for
 // it, and Helm has no such guard. So a PVC counts whatever happens to its volume.
-func (w *world) checkUnguardedData(ctx context.Context, c *view.Change) (out []finding) {
-	advice := w.adviseKeeping(c)
+func (cv *clusterView) checkUnguardedData(ctx context.Context, c *view.Change) (out []finding) {
+	advice := cv.adviseKeeping(c)
 	switch {
 	case len(c.Contents.Objects) > 0:
 		out = append(out, warn(c.Ref, "is deleted by Helm with %s%s", describeContents(c), advice).causedBy(c))
@@ -30,7 +30,7 @@ func (w *world) checkUnguardedData(ctx context.Context, c *view.Change) (out []f
 		if slices.Contains(c.Contents.Objects, ref) {
 			continue
 		}
-		claim, err := w.FindBefore(ctx, ref)
+		claim, err := cv.FindBefore(ctx, ref)
 		switch {
 		case err != nil:
 			out = append(out, notChecked(ref, "lost data", err).causedBy(c))
@@ -58,13 +58,13 @@ func describeContents(c *view.Change) string {
 }
 
 // adviseKeeping returns the end of the message about a change that deletes data.
-func (w *world) adviseKeeping(c *view.Change) string {
+func (cv *clusterView) adviseKeeping(c *view.Change) string {
 	switch {
-	case slices.Contains(w.plan.HookDeletions, c.Object):
+	case slices.Contains(cv.plan.HookDeletions, c.Object):
 		return ", because of the delete policy of a hook with that name"
 	case c.Op != plan.OpDelete:
 		return ""
-	case w.hooks[c.Ref] != nil:
+	case cv.hooks[c.Ref] != nil:
 		return ", because it becomes a hook. To prevent that, leave it an ordinary object of the chart"
 	}
 	return ". To prevent that, leave the " + c.Ref.Kind + " in the chart, or annotate the live one with " + helm.ResourcePolicyAnnotation + "=keep"

@@ -19,37 +19,37 @@ const maxPredecessors = 8
 
 // departures has the workloads that left the files. A new workload may be one of them with another name.
 type departures struct {
-	*world
+	*clusterView
 	refs map[place][]object.Ref
 	// byTrait has the workloads of a place, sorted by name.
 	byTrait  cluster.Cache[place, map[trait][]departed]
 	services func() map[moment]map[object.Ref][]string
 }
 
-// kinship is the reason to compare the volumes of two workloads.
-type kinship int
+// similarity is the reason to compare the volumes of two workloads.
+type similarity int
 
 const (
-	sameProgram kinship = iota
-	sameRole            // the same name, Pod labels or Service
+	sameProgram similarity = iota
+	sameRole               // the same name, Pod labels or Service
 	sameWorkload
 )
 
 // trait is a fact that a workload may share with the one that it replaces.
 type trait struct {
-	kinship kinship
-	text    string
+	similarity similarity
+	text       string
 }
 
 type place struct{ manifest, namespace string }
 
 type departed struct {
-	ref     object.Ref
-	body    map[string]any
-	kinship kinship
+	ref        object.Ref
+	body       map[string]any
+	similarity similarity
 }
 
-func (w *world) indexDeparted() map[place][]object.Ref {
+func (cv *clusterView) indexDeparted() map[place][]object.Ref {
 	index := map[place][]object.Ref{}
 	add := func(manifest string, ref object.Ref) {
 		at := place{manifest, ref.Namespace}
@@ -57,12 +57,12 @@ func (w *world) indexDeparted() map[place][]object.Ref {
 			index[at] = append(index[at], ref)
 		}
 	}
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if c.After == nil {
 			add(c.Manifest, c.Ref)
 		}
 	}
-	for _, l := range w.plan.Leftover {
+	for _, l := range cv.plan.Leftover {
 		add(l.Manifest, l.Ref())
 	}
 	return index
@@ -83,7 +83,7 @@ func (d *departures) findPredecessors(ctx context.Context, c *view.Change) ([]de
 				readErr = err
 			}
 			for _, t := range d.listTraits(ref, body, beforePlan) {
-				index[t] = append(index[t], departed{ref, body, t.kinship})
+				index[t] = append(index[t], departed{ref, body, t.similarity})
 			}
 		}
 		return index, readErr
@@ -117,9 +117,9 @@ func (d *departures) listTraits(ref object.Ref, body map[string]any, at moment) 
 }
 
 // indexServices returns the names of the plan's Services that select each changed workload.
-func (w *world) indexServices() map[moment]map[object.Ref][]string {
+func (cv *clusterView) indexServices() map[moment]map[object.Ref][]string {
 	found := map[moment]map[object.Ref][]string{beforePlan: {}, afterPlan: {}}
-	for namespace, changes := range w.GroupWorkloadChanges() {
+	for namespace, changes := range cv.GroupWorkloadChanges() {
 		var workloads kinds.LabelIndex[object.Ref]
 		for _, c := range changes {
 			body := c.After
@@ -128,9 +128,9 @@ func (w *world) indexServices() map[moment]map[object.Ref][]string {
 			}
 			workloads.Add(readTargetOfSelector(c.Ref, body).Labels, c.Ref)
 		}
-		for _, service := range w.ListKnown(kinds.Service, namespace) {
-			states := map[moment]map[string]any{beforePlan: w.FindKnown(service), afterPlan: w.FindKnown(service)}
-			c := w.FindChange(service)
+		for _, service := range cv.ListKnown(kinds.Service, namespace) {
+			states := map[moment]map[string]any{beforePlan: cv.FindKnown(service), afterPlan: cv.FindKnown(service)}
+			c := cv.FindChange(service)
 			if c != nil {
 				states[afterPlan] = c.After
 			}

@@ -30,12 +30,12 @@ type effectType struct {
 	find search
 }
 
-type search func(context.Context, *world) []finding
+type search func(context.Context, *clusterView) []finding
 
 func combine(searches ...search) search {
-	return func(ctx context.Context, w *world) (out []finding) {
+	return func(ctx context.Context, cv *clusterView) (out []finding) {
 		for _, find := range searches {
-			out = append(out, find(ctx, w)...)
+			out = append(out, find(ctx, cv)...)
 		}
 		return out
 	}
@@ -49,7 +49,7 @@ func allChecks() []effectType {
 		{"missing-reference", combine(findMissingReferences, findStalledHooks)},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
-		{"host", combine(findLostHosts, findDeletedGivers, findClaimedHosts)},
+		{"host", combine(findLostHosts, findDeletedCurrentHolders, findClaimedHosts)},
 		{"no-node", combine(findUnplacedPods, findOccupiedNodes)},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
@@ -89,9 +89,9 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
 	if !slices.ContainsFunc(p.Objects, view.IsChange) && len(p.HookDeletions)+len(f.Hooks) == 0 {
 		return nil
 	}
-	w := newWorld(f, p)
+	cv := newClusterView(f, p)
 	checks := allChecks()
-	results := cluster.Map(checks, func(c effectType) []finding { return runCheck(ctx, w, c) })
+	results := cluster.Map(checks, func(c effectType) []finding { return runCheck(ctx, cv, c) })
 	dropRepeatedDenials(results, p.Actor)
 	var out []plan.Finding
 	seen := map[[2]string]bool{}
@@ -102,7 +102,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
 				continue
 			}
 			stopped[found.ref] = stopped[found.ref] || found.stopsPods
-			e := w.newEffect(c.name, found)
+			e := cv.newEffect(c.name, found)
 			key := [2]string{e.Type, e.Message}
 			if !seen[key] && !found.needsCluster() {
 				seen[key] = true
@@ -202,7 +202,7 @@ func (f finding) causedBy(causes ...*view.Change) finding {
 }
 
 // newEffect applies the annotations of the object and of the causes.
-func (w *world) newEffect(name string, f finding) plan.Finding {
+func (cv *clusterView) newEffect(name string, f finding) plan.Finding {
 	e := plan.Finding{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message = e.Object.String() + " " + f.text
 	e.IsEffect = true
@@ -212,13 +212,13 @@ func (w *world) newEffect(name string, f finding) plan.Finding {
 	e.RestartedPods = f.restartedPods
 	e.IsRecreate = f.isRecreate
 	if len(f.errs) > 0 {
-		e.Message += ": " + describeErrors(w.plan.Actor, f.errs)
+		e.Message += ": " + describeErrors(cv.plan.Actor, f.errs)
 	}
 	for _, c := range f.causes {
 		e.Sources = append(e.Sources, c.Object)
 		e.Accepted = e.Accepted && slices.Contains(readAccepted(c.Object), name)
 	}
-	o := w.FindPlanned(f.ref)
+	o := cv.FindPlanned(f.ref)
 	if o != nil {
 		e.Sources = append(e.Sources, o)
 		e.Accepted = e.Accepted || slices.Contains(readAccepted(o), name)

@@ -19,18 +19,18 @@ import (
 )
 
 // findLostEndpoints reports the Services that have ready Pods, and lose all of them or a port.
-func findLostEndpoints(ctx context.Context, w *world) []finding {
-	if w.comparesFiles {
-		return w.findUnmatchedServices()
+func findLostEndpoints(ctx context.Context, cv *clusterView) []finding {
+	if cv.comparesFiles {
+		return cv.findUnmatchedServices()
 	}
 	var out []finding
-	namespaces, suspects := w.groupByNamespace(func(c *view.Change) bool { return mayLoseEndpoints(c) || movesPorts(c) })
+	namespaces, suspects := cv.groupByNamespace(func(c *view.Change) bool { return mayLoseEndpoints(c) || movesPorts(c) })
 	for _, namespace := range namespaces {
-		services, err := w.ListBefore(ctx, kinds.Service, namespace)
+		services, err := cv.ListBefore(ctx, kinds.Service, namespace)
 		var pods []view.Pod
 		if len(services) > 0 {
 			var podsErr error
-			pods, podsErr = w.ListPods(ctx, namespace, view.Active)
+			pods, podsErr = cv.ListPods(ctx, namespace, view.Active)
 			if podsErr != nil {
 				pods = nil
 				err = podsErr
@@ -41,9 +41,9 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 				out = append(out, notChecked(c.Ref, "lost endpoints", err))
 			}
 		}
-		now, later := w.PredictBackends(namespace, pods)
+		now, later := cv.PredictBackends(namespace, pods)
 		for _, ref := range sortRefs(services) {
-			out = append(out, w.checkService(ref, services[ref], now, later)...)
+			out = append(out, cv.checkService(ref, services[ref], now, later)...)
 		}
 	}
 	return out
@@ -71,9 +71,9 @@ func listTargetNames(service map[string]any) sets.Set[string] {
 	return names.Delete("")
 }
 
-func (w *world) checkService(ref object.Ref, before map[string]any, now, later view.Backends) []finding {
+func (cv *clusterView) checkService(ref object.Ref, before map[string]any, now, later view.Backends) []finding {
 	after := before
-	own := w.FindChange(ref)
+	own := cv.FindChange(ref)
 	if own != nil {
 		after = own.After
 	}
@@ -88,8 +88,8 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later v
 	report := warn
 	all := describeAll(len(served), "ready Pod")
 	switch {
-	case len(last) == 0 && w.mayOperatorLabel(ref.Namespace, selector, served[0]):
-	case len(last) == 0 && w.mayLabelItself(selector, served[0]):
+	case len(last) == 0 && cv.mayOperatorLabel(ref.Namespace, selector, served[0]):
+	case len(last) == 0 && cv.mayLabelItself(selector, served[0]):
 		report = inform
 		text = fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
 	case len(last) == 0 && len(later.Find(selector)) > 0:
@@ -143,13 +143,13 @@ func findUnmatched(selector labels.Set, pods view.Backends) labels.Set {
 
 // mayOperatorLabel reports whether the plan writes a custom resource with all values that a selector
 // newly asks for. Its operator probably gives them to its Pods.
-func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served view.Backend) bool {
+func (cv *clusterView) mayOperatorLabel(namespace string, selector labels.Set, served view.Backend) bool {
 	values := slices.Collect(maps.Values(findUnmatched(selector, view.NewBackends(served))))
-	return slices.ContainsFunc(w.creators.index().findByName(object.Ref{
+	return slices.ContainsFunc(cv.creators.index().findByName(object.Ref{
 		Namespace: namespace,
 		Name:      slices.Max(values),
 	}), func(ref object.Ref) bool {
-		c := w.FindChange(ref)
+		c := cv.FindChange(ref)
 		isUnknown := func(value string) bool { return value != ref.Name && !mentions(c.After["spec"], value) }
 		return c != nil && ref.Namespace == namespace && mayHaveOperator(ref) && !slices.ContainsFunc(values, isUnknown)
 	})
@@ -157,7 +157,7 @@ func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served v
 
 // mayLabelItself reports whether a selector only asks for additional labels, and the Pods restart
 // with the right to change Pods. Leaders often mark themselves in this way.
-func (w *world) mayLabelItself(selector labels.Set, served view.Backend) bool {
+func (cv *clusterView) mayLabelItself(selector labels.Set, served view.Backend) bool {
 	c := served.Source
 	if c == nil || !c.StartsPods() {
 		return false
@@ -168,7 +168,7 @@ func (w *world) mayLabelItself(selector labels.Set, served view.Backend) bool {
 	}
 	account := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.After))
 	pods := newRef(kinds.Pod, c.Ref.Namespace, "")
-	return w.creators.isGranted(account, "patch", pods) || w.creators.isGranted(account, "update", pods)
+	return cv.creators.isGranted(account, "patch", pods) || cv.creators.isGranted(account, "update", pods)
 }
 
 // describeLostPorts names the ports that work now, and whose named target port will be missing.

@@ -29,8 +29,8 @@ func staysForHandover(b view.Backend) bool {
 }
 
 // findEarlyMoves reports the Ingresses and routes that send requests to a Service before it has a ready Pod.
-func findEarlyMoves(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findEarlyMoves(_ context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		if c.Handover.ReadErr != nil {
 			out = append(out, notChecked(c.Ref, "lost endpoints", c.Handover.ReadErr))
 		}

@@ -12,12 +12,12 @@ import (
 
 // findUnmatchedServices reports the Services that select a Pod template in the old files, and none in
 // the new files. A workload that leaves the files doesn't count, because it may run on.
-func (w *world) findUnmatchedServices() []finding {
+func (cv *clusterView) findUnmatchedServices() []finding {
 	var services []object.Ref
 	before := map[string][]view.Backend{}
 	after := map[string][]view.Backend{}
-	for _, ref := range w.ListPlanned() {
-		o := w.FindPlanned(ref)
+	for _, ref := range cv.ListPlanned() {
+		o := cv.FindPlanned(ref)
 		switch {
 		case o.Desired.Body == nil:
 		case ref.GroupKind() == kinds.Service && !view.IsMoved(o):
@@ -27,7 +27,7 @@ func (w *world) findUnmatchedServices() []finding {
 			after[ref.Namespace] = append(after[ref.Namespace], view.ListNewBackends(&view.Change{Object: o, After: o.Desired.Body})...)
 			old := view.NewBackend(kinds.Template(ref, o.Live))
 			old.IsReady = true
-			old.Source = w.FindChange(ref)
+			old.Source = cv.FindChange(ref)
 			before[ref.Namespace] = append(before[ref.Namespace], old)
 		}
 	}
@@ -39,15 +39,15 @@ func (w *world) findUnmatchedServices() []finding {
 	}
 	var out []finding
 	for _, ref := range services {
-		o := w.FindPlanned(ref)
+		o := cv.FindPlanned(ref)
 		later := next[ref.Namespace]
 		served := view.SelectBackends(o.Live, old[ref.Namespace])
 		selector := view.ReadSelector(o.Desired.Body)
-		causes := listCauses(w.FindChange(ref), served)
+		causes := listCauses(cv.FindChange(ref), served)
 		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || len(later.Find(selector)) > 0 {
 			continue
 		}
-		if !addsUnknownLabels(selector, served[0]) && !w.mayOperatorLabel(ref.Namespace, selector, served[0]) {
+		if !addsUnknownLabels(selector, served[0]) && !cv.mayOperatorLabel(ref.Namespace, selector, served[0]) {
 			out = append(out, warn(ref, "no longer selects a workload of the files: no Pod template has %s",
 				findUnmatched(selector, later)).causedBy(causes...))
 		}

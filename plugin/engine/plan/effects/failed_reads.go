@@ -11,7 +11,7 @@ import (
 
 // runCheck reports the first failed list of a check, or else the first forbidden one, even if the check goes on
 // without the list.
-func runCheck(ctx context.Context, shared *world, check effectType) []finding {
+func runCheck(ctx context.Context, shared *clusterView, check effectType) []finding {
 	w := *shared
 	w.View = shared.Fork()
 	found := check.find(ctx, &w)
@@ -27,9 +27,9 @@ func runCheck(ctx context.Context, shared *world, check effectType) []finding {
 }
 
 // reportGap returns a finding about the whole plan, so the annotation of one object must not accept it.
-func (w *world) reportGap(name string, readErr error) finding {
-	i := slices.IndexFunc(w.ListChanges(), func(c *view.Change) bool { return !slices.Contains(readAccepted(c.Object), name) })
-	f := partlyChecked(w.ListChanges()[max(i, 0)].Ref, "all effects of type "+name, readErr)
+func (cv *clusterView) reportGap(name string, readErr error) finding {
+	i := slices.IndexFunc(cv.ListChanges(), func(c *view.Change) bool { return !slices.Contains(readAccepted(c.Object), name) })
+	f := partlyChecked(cv.ListChanges()[max(i, 0)].Ref, "all effects of type "+name, readErr)
 	f.isGap = true
 	return f
 }

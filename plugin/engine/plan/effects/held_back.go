@@ -20,8 +20,8 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, view.IsChange) {
 		return nil, nil
 	}
-	actual := newLinkSearch(newWorld(f, p))
-	intended := newLinkSearch(newWorld(f, withoutRefusals(p)))
+	actual := newLinkSearch(newClusterView(f, p))
+	intended := newLinkSearch(newClusterView(f, withoutRefusals(p)))
 	actual.onlyPlanned = true
 	intended.onlyPlanned = true
 	// The order of writes already skips a workload whose needs are refused.

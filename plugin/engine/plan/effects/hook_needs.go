@@ -12,10 +12,10 @@ import (
 )
 
 // findStalledHooks reports the Job and Pod hooks that need an object which doesn't exist when they run.
-func findStalledHooks(ctx context.Context, w *world) (out []finding) {
-	for i, h := range w.hookRuns {
+func findStalledHooks(ctx context.Context, cv *clusterView) (out []finding) {
+	for i, h := range cv.hookRuns {
 		if h.IsRunnable() && h.Event != "" {
-			out = append(out, hookStart{world: w, hook: h, position: i}.checkNeeds(ctx)...)
+			out = append(out, hookStart{clusterView: cv, hook: h, position: i}.checkNeeds(ctx)...)
 		}
 	}
 	return out
@@ -23,7 +23,7 @@ func findStalledHooks(ctx context.Context, w *world) (out []finding) {
 
 // hookStart is the cluster at the moment when a hook starts.
 type hookStart struct {
-	*world
+	*clusterView
 	hook plan.HookRun
 	// position is that of the hook in hookRuns.
 	position int

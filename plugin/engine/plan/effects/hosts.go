@@ -12,8 +12,8 @@ import (
 )
 
 // findLostHosts reports the hosts that lose their last rule, their class or their certificate.
-func findLostHosts(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findLostHosts(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		if c.Before == nil || !links.HasBackends(c.Ref.GroupKind()) {
 			continue
 		}
@@ -22,7 +22,7 @@ func findLostHosts(ctx context.Context, w *world) (out []finding) {
 		after.Add(c.Ref, c.After)
 		for _, host := range before.ListHosts() {
 			if host != links.AnyHost {
-				out = append(out, w.checkHost(ctx, before.FindNaming(host), after.FindNaming(links.AnyHost))...)
+				out = append(out, cv.checkHost(ctx, before.FindNaming(host), after.FindNaming(links.AnyHost))...)
 			}
 		}
 	}
@@ -30,29 +30,29 @@ func findLostHosts(ctx context.Context, w *world) (out []finding) {
 }
 
 // checkHost gets the old rules of one object for one host, and its new rules for all hosts.
-func (w *world) checkHost(ctx context.Context, old, defaults []view.Route) []finding {
+func (cv *clusterView) checkHost(ctx context.Context, old, defaults []view.Route) []finding {
 	h := old[0]
 	services := view.ListTargets(old)
-	others := slices.Concat(defaults, w.PredictPlannedRoutes().FindServing(h.Host))
-	if describeHostLoss(h, others) == "" || !w.hasBackend(ctx, services) {
+	others := slices.Concat(defaults, cv.PredictPlannedRoutes().FindServing(h.Host))
+	if describeHostLoss(h, others) == "" || !cv.hasBackend(ctx, services) {
 		return nil
 	}
-	live, err := w.PredictRoutes(ctx, h.Owner.GroupKind(), h.Owner.Namespace)
-	if err != nil && !w.comparesFiles {
+	live, err := cv.PredictRoutes(ctx, h.Owner.GroupKind(), h.Owner.Namespace)
+	if err != nil && !cv.comparesFiles {
 		return []finding{notChecked(h.Owner, "lost hosts", err)}
 	}
 	loss := describeHostLoss(h, slices.Concat(others, live.FindServing(h.Host)))
 	if loss == "" {
 		return nil
 	}
-	goesWhole := len(others) == 0 && len(slice.Reject(services, w.Deletes)) == 0
+	goesWhole := len(others) == 0 && len(slice.Reject(services, cv.Deletes)) == 0
 	return []finding{warn(h.Owner, "%s", loss).noteIf(goesWhole)}
 }
 
 // hasBackend reports whether a Service of a host exists. An unreadable one counts.
-func (w *world) hasBackend(ctx context.Context, services []object.Ref) bool {
+func (cv *clusterView) hasBackend(ctx context.Context, services []object.Ref) bool {
 	return slices.ContainsFunc(services, func(ref object.Ref) bool {
-		service, err := w.FindBefore(ctx, ref)
+		service, err := cv.FindBefore(ctx, ref)
 		return service != nil || err != nil
 	})
 }

@@ -29,12 +29,12 @@ type entryPoint struct{ namespace, name, section string }
 
 // findClaimedHosts reports the new rules of a preview that another namespace already serves. These are notes, so a
 // search without an answer stops no run.
-func findClaimedHosts(ctx context.Context, w *world) (out []finding) {
-	if !w.isPreview {
+func findClaimedHosts(ctx context.Context, cv *clusterView) (out []finding) {
+	if !cv.isPreview {
 		return nil
 	}
-	search := hostSearch{View: w.Fork(), served: map[schema.GroupKind]map[requests][]servedClaim{}}
-	for _, c := range w.ListChanges() {
+	search := hostSearch{View: cv.Fork(), served: map[schema.GroupKind]map[requests][]servedClaim{}}
+	for _, c := range cv.ListChanges() {
 		old := listHostClaims(c.Ref, c.Before)
 		added := slice.Reject(listHostClaims(c.Ref, c.After), func(claim hostClaim) bool { return slices.Contains(old, claim) })
 		for _, claim := range added {

@@ -15,14 +15,14 @@ import (
 
 // findMentionedDeletions reports the deleted objects that the files still name in a way that no guard follows: a
 // custom resource mentions them, or they go with their owner.
-func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
-	deleted := w.indexDeleted()
+func findMentionedDeletions(_ context.Context, cv *clusterView) (out []finding) {
+	deleted := cv.indexDeleted()
 	if len(deleted) == 0 {
 		return nil
 	}
-	sources := slices.Clone(w.unselected)
-	for _, ref := range w.ListPlanned() {
-		o := w.FindPlanned(ref)
+	sources := slices.Clone(cv.unselected)
+	for _, ref := range cv.ListPlanned() {
+		o := cv.FindPlanned(ref)
 		if !o.IsRemovedFromFiles() {
 			sources = append(sources, o.Desired)
 		}
@@ -30,7 +30,7 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 	for _, source := range sources {
 		ref := source.Ref()
 		named := links.ListTargets(ref, source.Body, func(l links.Link) bool {
-			return !l.IsOptional && !w.Deletes(l.Target)
+			return !l.IsOptional && !cv.Deletes(l.Target)
 		})
 		if !kinds.IsBuiltIn(ref.Group) {
 			judged := links.ListTargets(ref, source.Body, func(links.Link) bool { return true })
@@ -47,9 +47,9 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 }
 
 // indexDeleted maps each deleted object to its change, or to that of its owner. It has each also without its namespace.
-func (w *world) indexDeleted() map[object.Ref]*view.Change {
+func (cv *clusterView) indexDeleted() map[object.Ref]*view.Change {
 	index := map[object.Ref]*view.Change{}
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if c.Op != plan.OpDelete {
 			continue
 		}

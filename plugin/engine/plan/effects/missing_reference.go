@@ -49,52 +49,52 @@ func (n need) isMetBy(body map[string]any) bool {
 
 // findMissingReferences checks all needs of the workloads that get new Pods. For other workloads,
 // it checks the keys that the plan removes.
-func findMissingReferences(ctx context.Context, w *world) []finding {
-	w.readNeedsAhead(ctx)
+func findMissingReferences(ctx context.Context, cv *clusterView) []finding {
+	cv.readNeedsAhead(ctx)
 	var out []finding
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		switch {
 		case c.StartsPods():
-			out = append(out, w.checkNeeds(ctx, c)...)
+			out = append(out, cv.checkNeeds(ctx, c)...)
 		case c.Is(kinds.ConfigMap, kinds.Secret) && c.IsEdit():
-			out = append(out, w.checkRemovedKeys(ctx, c)...)
+			out = append(out, cv.checkRemovedKeys(ctx, c)...)
 		}
 	}
 	return out
 }
 
 // readNeedsAhead sends the requests of checkNeeds together. The view keeps each answer and each error.
-func (w *world) readNeedsAhead(ctx context.Context) {
+func (cv *clusterView) readNeedsAhead(ctx context.Context) {
 	needed := sets.New[object.Ref]()
-	for _, c := range slice.Filter(w.ListChanges(), (*view.Change).StartsPods) {
+	for _, c := range slice.Filter(cv.ListChanges(), (*view.Change).StartsPods) {
 		for _, n := range listNeeds(c.Ref, c.After) {
-			if !w.isProvided(n.ref) && w.FindPlanned(n.ref) == nil {
+			if !cv.isProvided(n.ref) && cv.FindPlanned(n.ref) == nil {
 				needed.Insert(n.ref)
 			}
 		}
 	}
 	_ = cluster.ForEach(needed.UnsortedList(), func(_ int, ref object.Ref) error {
-		_, err := w.FindLive(ctx, ref)
+		_, err := cv.FindLive(ctx, ref)
 		return err
 	})
 }
 
 // isProvided reports whether the cluster or a hook creates an object that stays.
-func (w *world) isProvided(ref object.Ref) bool {
-	return kinds.IsInjected(ref) || w.lastingHooks[ref] != nil
+func (cv *clusterView) isProvided(ref object.Ref) bool {
+	return kinds.IsInjected(ref) || cv.lastingHooks[ref] != nil
 }
 
 // checkNeeds returns one finding for all missing objects and keys of a workload.
-func (w *world) checkNeeds(ctx context.Context, c *view.Change) []finding {
+func (cv *clusterView) checkNeeds(ctx context.Context, c *view.Change) []finding {
 	var out []finding
 	var missing []string
 	old := sets.New(listNeeds(c.Ref, c.Before)...)
 	seen := sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.After) {
 		isExpected := func(holder map[string]any) bool {
-			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
+			return cv.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && cv.creators.maySync(c, n.ref))
 		}
-		text, err := w.describeMissing(ctx, n, isExpected)
+		text, err := cv.describeMissing(ctx, n, isExpected)
 		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "missing references", err))
@@ -122,22 +122,22 @@ func (n need) String() string {
 
 // describeMissing returns "" if a need is met after the plan, or may be. isExpected gets the object
 // that lacks the key, or nil.
-func (w *world) describeMissing(
+func (cv *clusterView) describeMissing(
 	ctx context.Context, n need, isExpected func(holder map[string]any) bool,
 ) (string, error) {
-	if w.isProvided(n.ref) {
+	if cv.isProvided(n.ref) {
 		return "", nil
 	}
-	o := w.FindPlanned(n.ref)
-	c := w.FindChange(n.ref)
-	isOmitted := w.omitted[o]
+	o := cv.FindPlanned(n.ref)
+	c := cv.FindChange(n.ref)
+	isOmitted := cv.omitted[o]
 	isUnwritten := o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone())
 	if isUnwritten && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
 		return "", nil // the plan shows that it waits for the object, or can't write it
 	}
-	holder, err := w.FindAfter(ctx, n.ref)
-	if c == nil && w.FindKnown(n.ref) != nil && !n.isMetBy(holder) { // a controller may have added the key
-		holder, err = w.FindLive(ctx, n.ref)
+	holder, err := cv.FindAfter(ctx, n.ref)
+	if c == nil && cv.FindKnown(n.ref) != nil && !n.isMetBy(holder) { // a controller may have added the key
+		holder, err = cv.FindLive(ctx, n.ref)
 	}
 	switch {
 	case n.isMetBy(holder):
@@ -153,15 +153,15 @@ func (w *world) describeMissing(
 }
 
 // checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.
-func (w *world) checkRemovedKeys(ctx context.Context, config *view.Change) []finding {
+func (cv *clusterView) checkRemovedKeys(ctx context.Context, config *view.Change) []finding {
 	isRemoved := func(n need) bool { return n.isMetBy(config.Before) && !n.isMetBy(config.After) }
 	isRemovedKey := func(key string) bool { return isRemoved(need{config.Ref, key}) }
-	if !slices.ContainsFunc(w.changedKeys[config]().UnsortedList(), isRemovedKey) {
+	if !slices.ContainsFunc(cv.changedKeys[config]().UnsortedList(), isRemovedKey) {
 		return nil
 	}
 	var out []finding
-	index, err := w.needs.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
-		return w.indexNeeds(ctx, config.Ref.Namespace)
+	index, err := cv.needs.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
+		return cv.indexNeeds(ctx, config.Ref.Namespace)
 	})
 	users := index[config.Ref]
 	if err != nil {
@@ -183,18 +183,18 @@ func (w *world) checkRemovedKeys(ctx context.Context, config *view.Change) []fin
 
 // indexNeeds returns the needs of the workloads that get no new Pods, by the needed object and the
 // workload. Each need occurs once.
-func (w *world) indexNeeds(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
+func (cv *clusterView) indexNeeds(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
 	users := map[object.Ref][]need{}
-	pods, err := w.ListSettingUsers(ctx, namespace, view.Active)
+	pods, err := cv.ListSettingUsers(ctx, namespace, view.Active)
 	for _, p := range pods {
 		users[p.Owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.Object)
 	}
-	for _, ref := range w.ListKnownWorkloads(namespace) {
-		users[ref] = listNeeds(ref, w.FindKnown(ref))
+	for _, ref := range cv.ListKnownWorkloads(namespace) {
+		users[ref] = listNeeds(ref, cv.FindKnown(ref))
 	}
 	index := map[object.Ref]map[object.Ref][]need{}
 	for user, needs := range users {
-		c := w.FindChange(user)
+		c := cv.FindChange(user)
 		if user.Kind == kinds.Job.Kind || (c != nil && (c.After == nil || c.StartsPods())) {
 			continue
 		}

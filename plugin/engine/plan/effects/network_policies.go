@@ -54,13 +54,13 @@ func (p permit) isGrantedBy(policy map[string]any, set labels.Set) bool {
 }
 
 // findCutOffPods reports the network policies that move to new Pods while the old ones still serve.
-func findCutOffPods(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findCutOffPods(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.NetworkPolicy) || !c.IsEdit() || !c.DiffersAt("spec") {
 			continue
 		}
-		for _, old := range w.listReplacedWorkloads(c.Ref.Namespace) {
-			isCutOff, err := w.cutsOff(ctx, c, kinds.ReadPodLabels(old.Ref, old.Live))
+		for _, old := range cv.listReplacedWorkloads(c.Ref.Namespace) {
+			isCutOff, err := cv.cutsOff(ctx, c, kinds.ReadPodLabels(old.Ref, old.Live))
 			switch {
 			case err != nil:
 				out = append(out, notChecked(c.Ref, "Pods that it cuts off", err))
@@ -74,9 +74,9 @@ func findCutOffPods(ctx context.Context, w *world) (out []finding) {
 }
 
 // listReplacedWorkloads returns the workloads whose ready Pods serve until new ones are ready.
-func (w *world) listReplacedWorkloads(namespace string) []*plan.Object {
-	all := slices.Clone(w.outgoing()[namespace])
-	for _, c := range w.GroupWorkloadChanges()[namespace] {
+func (cv *clusterView) listReplacedWorkloads(namespace string) []*plan.Object {
+	all := slices.Clone(cv.outgoing()[namespace])
+	for _, c := range cv.GroupWorkloadChanges()[namespace] {
 		if c.IsEdit() && c.DiffersAt("spec", "template", "metadata", "labels") && !stopsAllPodsFirst(c) {
 			all = append(all, c.Object)
 		}
@@ -87,7 +87,7 @@ func (w *world) listReplacedWorkloads(namespace string) []*plan.Object {
 }
 
 // cutsOff reports whether a policy takes a permit from old Pods that need it, and gives it to new ones.
-func (w *world) cutsOff(ctx context.Context, policy *view.Change, old labels.Set) (bool, error) {
+func (cv *clusterView) cutsOff(ctx context.Context, policy *view.Change, old labels.Set) (bool, error) {
 	for _, p := range listPermits(policy.Before) {
 		if !selects(p.selector, old) || p.isGrantedBy(policy.After, old) {
 			continue
@@ -96,7 +96,7 @@ func (w *world) cutsOff(ctx context.Context, policy *view.Change, old labels.Set
 			next := kinds.ReadPodLabels(c.Ref, c.After)
 			return c.StartsPods() && p.isGrantedBy(policy.After, next) && !p.isGrantedBy(policy.Before, next)
 		}
-		if !slices.ContainsFunc(w.GroupWorkloadChanges()[policy.Ref.Namespace], getsPermit) {
+		if !slices.ContainsFunc(cv.GroupWorkloadChanges()[policy.Ref.Namespace], getsPermit) {
 			continue
 		}
 		if p.isPeer {
@@ -106,7 +106,7 @@ func (w *world) cutsOff(ctx context.Context, policy *view.Change, old labels.Set
 			}
 			continue
 		}
-		all, err := w.ListAfter(ctx, kinds.NetworkPolicy, policy.Ref.Namespace)
+		all, err := cv.ListAfter(ctx, kinds.NetworkPolicy, policy.Ref.Namespace)
 		if err != nil {
 			return false, err
 		}

@@ -20,14 +20,14 @@ import (
 
 // findUnmetNeeds reports the new objects that won't work. These are only notes, since an installation often
 // comes before the things that it needs. All requests without an answer share one finding.
-func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
-	if w.cluster == nil {
+func findUnmetNeeds(ctx context.Context, cv *clusterView) (out []finding) {
+	if cv.cluster == nil {
 		return nil
 	}
-	created := slice.Filter(w.ListChanges(), func(c *view.Change) bool { return c.Op == plan.OpCreate && hasNeeds(c) })
+	created := slice.Filter(cv.ListChanges(), func(c *view.Change) bool { return c.Op == plan.OpCreate && hasNeeds(c) })
 	texts := make([][]string, len(created))
 	failures := cluster.TryEach(created, func(i int, c *view.Change) (err error) {
-		texts[i], err = w.describeUnmetNeeds(ctx, c)
+		texts[i], err = cv.describeUnmetNeeds(ctx, c)
 		return err
 	})
 	for i, c := range created {
@@ -46,8 +46,8 @@ func hasNeeds(c *view.Change) bool {
 	return view.RunsContinuously(c.Ref) || c.Is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())
 }
 
-func (w *world) describeUnmetNeeds(ctx context.Context, c *view.Change) (texts []string, readErr error) {
-	for _, describe := range []func(context.Context, *view.Change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
+func (cv *clusterView) describeUnmetNeeds(ctx context.Context, c *view.Change) (texts []string, readErr error) {
+	for _, describe := range []func(context.Context, *view.Change) (string, error){cv.describeFullQuota, cv.describeMissingClass, cv.describeMissingBackend} {
 		text, err := describe(ctx, c)
 		switch {
 		case err != nil:
@@ -60,15 +60,15 @@ func (w *world) describeUnmetNeeds(ctx context.Context, c *view.Change) (texts [
 }
 
 // describeFullQuota returns why a quota refuses Pods of a new workload, or "".
-func (w *world) describeFullQuota(ctx context.Context, c *view.Change) (string, error) {
+func (cv *clusterView) describeFullQuota(ctx context.Context, c *view.Change) (string, error) {
 	if !view.RunsContinuously(c.Ref) || c.CountPodsAfter() == 0 {
 		return "", nil
 	}
-	occupant, _ := w.findQuotaOccupant(ctx, c)
+	occupant, _ := cv.findQuotaOccupant(ctx, c)
 	if occupant != nil { // findOccupiedQuotas warns
 		return "", nil
 	}
-	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
+	budgets, err := cv.findBudgets(ctx, c.Ref.Namespace)
 	for _, b := range budgets {
 		peak := b.used + b.growth + b.freedLast
 		switch {
@@ -100,19 +100,19 @@ func (b budget) isUnspecifiedIn(spec map[string]any) bool {
 }
 
 // describeMissingClass names a storage class that neither exists nor has volumes, or returns "".
-func (w *world) describeMissingClass(ctx context.Context, c *view.Change) (string, error) {
+func (cv *clusterView) describeMissingClass(ctx context.Context, c *view.Change) (string, error) {
 	isClass := func(l links.Link) bool {
 		return l.Target.GroupKind() == kinds.StorageClass && l.Mapping["volumeName"] == nil
 	}
 	for _, ref := range links.ListTargets(c.Ref, c.After, isClass) {
-		class, err := w.FindAfter(ctx, ref)
+		class, err := cv.FindAfter(ctx, ref)
 		if err != nil {
 			return "", err
 		}
-		if class != nil || w.lastingHooks[ref] != nil {
+		if class != nil || cv.lastingHooks[ref] != nil {
 			continue
 		}
-		volumes, err := w.ListAfter(ctx, kinds.PersistentVolume, "")
+		volumes, err := cv.ListAfter(ctx, kinds.PersistentVolume, "")
 		hasClass := func(volume map[string]any) bool {
 			return fields.TextAt(volume, "spec", "storageClassName") == ref.Name
 		}
@@ -124,13 +124,13 @@ func (w *world) describeMissingClass(ctx context.Context, c *view.Change) (strin
 }
 
 // describeMissingBackend names a Service of an Ingress or a route that nothing provides, or returns "".
-func (w *world) describeMissingBackend(ctx context.Context, c *view.Change) (string, error) {
+func (cv *clusterView) describeMissingBackend(ctx context.Context, c *view.Change) (string, error) {
 	isBackend := func(l links.Link) bool { return l.Use == links.AsBackend && !l.IsOptional }
 	for _, ref := range links.ListTargets(c.Ref, c.After, isBackend) {
-		if w.mayGetService(ref) {
+		if cv.mayGetService(ref) {
 			continue
 		}
-		service, err := w.FindAfter(ctx, ref)
+		service, err := cv.FindAfter(ctx, ref)
 		if service == nil {
 			return "has no backend: neither the cluster nor the plan has Service " + ref.Name, err
 		}
@@ -139,10 +139,10 @@ func (w *world) describeMissingBackend(ctx context.Context, c *view.Change) (str
 }
 
 // mayGetService reports whether the files, a hook or an operator provide a Service.
-func (w *world) mayGetService(ref object.Ref) bool {
-	o := w.FindPlanned(ref)
+func (cv *clusterView) mayGetService(ref object.Ref) bool {
+	o := cv.FindPlanned(ref)
 	if o != nil {
-		return !o.IsRemovedFromFiles() && !w.omitted[o]
+		return !o.IsRemovedFromFiles() && !cv.omitted[o]
 	}
-	return w.lastingHooks[ref] != nil || w.creators.isDeclared(ref) || w.creators.mayCreate(need{ref: ref}, nil, true)
+	return cv.lastingHooks[ref] != nil || cv.creators.isDeclared(ref) || cv.creators.mayCreate(need{ref: ref}, nil, true)
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // findBlockedEvictions reports the disruption budgets that newly allow no eviction of Pods that run now.
-func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
-	namespaces, suspects := w.groupByNamespace(func(c *view.Change) bool {
+func findBlockedEvictions(ctx context.Context, cv *clusterView) (out []finding) {
+	namespaces, suspects := cv.groupByNamespace(func(c *view.Change) bool {
 		scalesDown := view.RunsContinuously(c.Ref) &&
 			c.CountPodsAfter() > 0 &&
 			c.DiffersAt("spec", "replicas") &&
@@ -23,7 +23,7 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 		return scalesDown || (c.Is(kinds.PodDisruptionBudget) && c.After != nil && c.DiffersAt("spec"))
 	})
 	for _, namespace := range namespaces {
-		found, err := w.checkBudgets(ctx, namespace)
+		found, err := cv.checkBudgets(ctx, namespace)
 		out = append(out, found...)
 		if err != nil {
 			out = append(out, notChecked(suspects[namespace][0].Ref, "blocked evictions", err))
@@ -32,18 +32,18 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, readErr error) {
-	pods, err := w.ListPods(ctx, namespace, view.Active)
+func (cv *clusterView) checkBudgets(ctx context.Context, namespace string) (out []finding, readErr error) {
+	pods, err := cv.ListPods(ctx, namespace, view.Active)
 	if err != nil {
 		return nil, err
 	}
 	if len(pods) == 0 {
 		return nil, nil
 	}
-	now, later := w.PredictBackends(namespace, pods)
-	before, readErr := w.ListBefore(ctx, kinds.PodDisruptionBudget, namespace)
-	after, _ := w.ListAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
-	blocked := sets.New[string]()                                      // names and selectors, since either may change
+	now, later := cv.PredictBackends(namespace, pods)
+	before, readErr := cv.ListBefore(ctx, kinds.PodDisruptionBudget, namespace)
+	after, _ := cv.ListAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
+	blocked := sets.New[string]()                                       // names and selectors, since either may change
 	for ref, body := range before {
 		selector := links.FindSelector(ref, body)
 		if selector != nil && explainNoEviction(body, len(now.Index.Find(selector))) != "" {
@@ -62,7 +62,7 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 		selected := later.Index.Find(selector)
 		causes := listCauses(nil, selected)
 		why := explainNoEviction(after[ref], countReplicas(selected))
-		if why != "" && (len(causes) > 0 || w.FindChange(ref) != nil) {
+		if why != "" && (len(causes) > 0 || cv.FindChange(ref) != nil) {
 			f := warn(ref, "allows no eviction, so nodes can't be drained: %s", why).causedBy(causes...)
 			f.quoted = before[ref]
 			out = append(out, f)

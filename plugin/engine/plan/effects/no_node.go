@@ -19,16 +19,16 @@ import (
 
 // findUnplacedPods reports the workloads whose Pods fit a node now, and none after the plan. It only
 // compares labels and taints.
-func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
+func findUnplacedPods(ctx context.Context, cv *clusterView) (out []finding) {
 	listNodes := sync.OnceValues(func() (nodes []*corev1.Node, _ error) {
-		live, err := w.ListAfter(ctx, kinds.Node, "")
+		live, err := cv.ListAfter(ctx, kinds.Node, "")
 		for _, body := range live {
 			nodes = append(nodes, placement.ReadNode(body))
 		}
 		return nodes, err
 	})
-	isAutoscaled := sync.OnceValue(func() bool { return w.hasNodeAutoscaler(ctx) })
-	for _, c := range w.ListChanges() {
+	isAutoscaled := sync.OnceValue(func() bool { return cv.hasNodeAutoscaler(ctx) })
+	for _, c := range cv.ListChanges() {
 		if !changesPlacement(c) {
 			continue
 		}
@@ -76,8 +76,8 @@ func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
 }
 
 // hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
-func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
-	nodes, _ := w.ListBefore(ctx, kinds.Node, "") // the caller has read them
+func (cv *clusterView) hasNodeAutoscaler(ctx context.Context) bool {
+	nodes, _ := cv.ListBefore(ctx, kinds.Node, "") // the caller has read them
 	for _, node := range nodes {
 		for _, key := range append(fields.Keys(fields.MapAt(node, "metadata", "labels")), fields.Keys(fields.MapAt(node, "metadata", "annotations"))...) {
 			if strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
@@ -85,10 +85,10 @@ func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
 			}
 		}
 	}
-	pools, err := w.ListBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, "")
+	pools, err := cv.ListBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, "")
 	if err == nil && len(pools) > 0 {
 		return true
 	}
-	status, err := w.FindBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
+	status, err := cv.FindBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
 	return err == nil && status != nil
 }

@@ -17,27 +17,27 @@ import (
 
 // An outgoing workload is deleted after the new ones are ready. They never get ready if they need its room.
 
-func (w *world) adviseToStop(old object.Ref) string {
-	return "To stop the old Pods first, run: " + w.plan.NewStopCommand(old)
+func (cv *clusterView) adviseToStop(old object.Ref) string {
+	return "To stop the old Pods first, run: " + cv.plan.NewStopCommand(old)
 }
 
 // findOccupiedQuotas reports the new workloads that only fit into a quota after the deletions of the run.
-func findOccupiedQuotas(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
-		old, text := w.findQuotaOccupant(ctx, c)
+func findOccupiedQuotas(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
+		old, text := cv.findQuotaOccupant(ctx, c)
 		if old != nil {
-			out = append(out, warn(c.Ref, "has no room until %s stops: %s. %s", old.Ref.Brief(), text, w.adviseToStop(old.Ref)))
+			out = append(out, warn(c.Ref, "has no room until %s stops: %s. %s", old.Ref.Brief(), text, cv.adviseToStop(old.Ref)))
 		}
 	}
 	return out
 }
 
 // findQuotaOccupant returns a deleted workload whose part of a quota a new one needs, or nil.
-func (w *world) findQuotaOccupant(ctx context.Context, c *view.Change) (old *view.Change, text string) {
-	if !isNewWorkload(c) || len(w.outgoing()[c.Ref.Namespace]) == 0 || w.cluster == nil {
+func (cv *clusterView) findQuotaOccupant(ctx context.Context, c *view.Change) (old *view.Change, text string) {
+	if !isNewWorkload(c) || len(cv.outgoing()[c.Ref.Namespace]) == 0 || cv.cluster == nil {
 		return nil, ""
 	}
-	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
+	budgets, err := cv.findBudgets(ctx, c.Ref.Namespace)
 	if err != nil { // findUnmetNeeds reports it
 		return nil, ""
 	}
@@ -46,9 +46,9 @@ func (w *world) findQuotaOccupant(ctx context.Context, c *view.Change) (old *vie
 		if b.isNew || final > b.hard || final+b.freedLast <= b.hard || b.measureGrowth(c) <= 0 {
 			continue
 		}
-		for _, o := range w.outgoing()[c.Ref.Namespace] {
-			if w.Deletes(o.Ref) && b.measureGrowth(w.FindChange(o.Ref)) < 0 {
-				return w.FindChange(o.Ref), b.describe("the run", final+b.freedLast)
+		for _, o := range cv.outgoing()[c.Ref.Namespace] {
+			if cv.Deletes(o.Ref) && b.measureGrowth(cv.FindChange(o.Ref)) < 0 {
+				return cv.FindChange(o.Ref), b.describe("the run", final+b.freedLast)
 			}
 		}
 	}
@@ -56,27 +56,27 @@ func (w *world) findQuotaOccupant(ctx context.Context, c *view.Change) (old *vie
 }
 
 // findOccupiedNodes reports the new workloads that a required anti-affinity keeps away from the nodes of old Pods.
-func findOccupiedNodes(ctx context.Context, w *world) (out []finding) {
+func findOccupiedNodes(ctx context.Context, cv *clusterView) (out []finding) {
 	repellers := map[string][]*plan.Object{}
-	for namespace, all := range w.outgoing() {
+	for namespace, all := range cv.outgoing() {
 		repellers[namespace] = slice.Filter(all, func(o *plan.Object) bool {
 			return len(listRepulsions(kinds.Template(o.Ref, o.Live))) > 0
 		})
 	}
-	for _, c := range slice.Filter(w.ListChanges(), isNewWorkload) {
+	for _, c := range slice.Filter(cv.ListChanges(), isNewWorkload) {
 		candidates := repellers[c.Ref.Namespace]
 		if len(listRepulsions(kinds.Template(c.Ref, c.After))) > 0 {
-			candidates = w.outgoing()[c.Ref.Namespace]
+			candidates = cv.outgoing()[c.Ref.Namespace]
 		}
 		for _, old := range candidates {
-			isBlocked, err := w.isRepelledBy(ctx, c, old)
+			isBlocked, err := cv.isRepelledBy(ctx, c, old)
 			switch {
 			case err != nil:
 				out = append(out, notChecked(c.Ref, "nodes that take its Pods", err))
 			case isBlocked:
 				f := warn(c.Ref, "has no room until %s stops: a required anti-affinity keeps their Pods apart. %s",
-					old.Ref.Brief(), w.adviseToStop(old.Ref))
-				out = append(out, f.noteIf(w.hasNodeAutoscaler(ctx)))
+					old.Ref.Brief(), cv.adviseToStop(old.Ref))
+				out = append(out, f.noteIf(cv.hasNodeAutoscaler(ctx)))
 			}
 		}
 	}
@@ -103,12 +103,12 @@ func listRepellingKeys(template, other map[string]any, namespace string) (keys [
 }
 
 // isRepelledBy reports whether the Pods of an outgoing workload leave too few nodes or zones for a new one.
-func (w *world) isRepelledBy(ctx context.Context, c *view.Change, old *plan.Object) (bool, error) {
+func (cv *clusterView) isRepelledBy(ctx context.Context, c *view.Change, old *plan.Object) (bool, error) {
 	namespace := c.Ref.Namespace
 	before := kinds.Template(old.Ref, old.Live)
 	after := kinds.Template(c.Ref, c.After)
 	for _, key := range slices.Concat(listRepellingKeys(after, before, namespace), listRepellingKeys(before, after, namespace)) {
-		free, taken, err := w.countDomains(ctx, c, old.Ref, key)
+		free, taken, err := cv.countDomains(ctx, c, old.Ref, key)
 		if err != nil {
 			return false, err
 		}
@@ -124,12 +124,12 @@ func (w *world) isRepelledBy(ctx context.Context, c *view.Change, old *plan.Obje
 }
 
 // countDomains counts the values of a topology key among the nodes that take a new workload.
-func (w *world) countDomains(ctx context.Context, c *view.Change, old object.Ref, key string) (free, taken int, _ error) {
-	nodes, err := w.ListBefore(ctx, kinds.Node, "")
+func (cv *clusterView) countDomains(ctx context.Context, c *view.Change, old object.Ref, key string) (free, taken int, _ error) {
+	nodes, err := cv.ListBefore(ctx, kinds.Node, "")
 	if err != nil {
 		return 0, 0, err
 	}
-	running, err := w.ListPods(ctx, old.Namespace, view.Active)
+	running, err := cv.ListPods(ctx, old.Namespace, view.Active)
 	if err != nil {
 		return 0, 0, err
 	}

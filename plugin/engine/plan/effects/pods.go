@@ -70,8 +70,8 @@ func isRecreated(c *view.Change) bool {
 	return fields.TextAt(c.After, "spec", "strategy", "type") == "Recreate"
 }
 
-// resident is a workload that exists before and after the plan, also outside the files.
-type resident struct {
+// lastingWorkload is a workload that exists before and after the plan, also outside the files.
+type lastingWorkload struct {
 	// before and after are its Pod templates. A live Pod stands in for an unknown template.
 	before, after map[string]any
 	// admitted is after with the changes of webhooks, if a live Pod shows them.
@@ -80,19 +80,19 @@ type resident struct {
 
 // listResidents returns the workloads of a namespace that will need new Pods at some time. With an error,
 // it returns those of the plan.
-func (w *world) listResidents(ctx context.Context, namespace string) (map[object.Ref]resident, error) {
-	all := map[object.Ref]resident{}
-	pods, err := w.ListPods(ctx, namespace, view.Active)
+func (cv *clusterView) listResidents(ctx context.Context, namespace string) (map[object.Ref]lastingWorkload, error) {
+	all := map[object.Ref]lastingWorkload{}
+	pods, err := cv.ListPods(ctx, namespace, view.Active)
 	for _, p := range pods {
-		all[p.Owner] = resident{p.Object, p.Object, p.Object}
+		all[p.Owner] = lastingWorkload{p.Object, p.Object, p.Object}
 	}
-	for _, ref := range w.ListKnownWorkloads(namespace) {
-		body := w.FindKnown(ref)
-		c := w.FindChange(ref)
+	for _, ref := range cv.ListKnownWorkloads(namespace) {
+		body := cv.FindKnown(ref)
+		c := cv.FindChange(ref)
 		if c != nil {
 			body = c.After
 		}
-		r := resident{kinds.Template(ref, w.FindKnown(ref)), kinds.Template(ref, body), all[ref].admitted}
+		r := lastingWorkload{kinds.Template(ref, cv.FindKnown(ref)), kinds.Template(ref, body), all[ref].admitted}
 		if r.admitted == nil || (c != nil && c.ChangesTemplate()) {
 			r.admitted = r.after
 		}
@@ -101,7 +101,7 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 			delete(all, ref)
 		}
 	}
-	maps.DeleteFunc(all, func(ref object.Ref, _ resident) bool { return startsOnce(ref) })
+	maps.DeleteFunc(all, func(ref object.Ref, _ lastingWorkload) bool { return startsOnce(ref) })
 	return all, err
 }
 

@@ -27,24 +27,24 @@ const (
 )
 
 // findRefusedPods reports existing workloads whose new Pods admission or a quota will refuse.
-func findRefusedPods(ctx context.Context, w *world) []finding {
-	if w.cluster == nil {
+func findRefusedPods(ctx context.Context, cv *clusterView) []finding {
+	if cv.cluster == nil {
 		return nil
 	}
-	starting := slice.Filter(w.ListChanges(), func(c *view.Change) bool {
+	starting := slice.Filter(cv.ListChanges(), func(c *view.Change) bool {
 		return c.IsEdit() && c.StartsPods() && !c.Is(kinds.Pod) && c.CountPodsAfter() > 0
 	})
-	results := cluster.Map(starting, func(c *view.Change) []finding { return w.checkNewPods(ctx, c) })
+	results := cluster.Map(starting, func(c *view.Change) []finding { return cv.checkNewPods(ctx, c) })
 	return slices.Concat(results...)
 }
 
 // checkNewPods asks admission and reads the quotas at the same time. It reports one reason.
-func (w *world) checkNewPods(ctx context.Context, c *view.Change) []finding {
+func (cv *clusterView) checkNewPods(ctx context.Context, c *view.Change) []finding {
 	if !c.ChangesTemplate() {
-		return w.checkQuotas(ctx, c)
+		return cv.checkQuotas(ctx, c)
 	}
 	type check func(context.Context, *view.Change) []finding
-	results := cluster.Map([]check{w.checkAdmission, w.checkQuotas}, func(run check) []finding { return run(ctx, c) })
+	results := cluster.Map([]check{cv.checkAdmission, cv.checkQuotas}, func(run check) []finding { return run(ctx, c) })
 	admission := results[0]
 	quotas := results[1]
 	switch {
@@ -58,16 +58,16 @@ func (w *world) checkNewPods(ctx context.Context, c *view.Change) []finding {
 func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
 
 // checkAdmission sends one Pod of the new template as a dry run.
-func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
-	m, err := w.cluster.Mapping(ctx, kinds.Pod, "v1")
+func (cv *clusterView) checkAdmission(ctx context.Context, c *view.Change) []finding {
+	m, err := cv.cluster.Mapping(ctx, kinds.Pod, "v1")
 	if err == nil {
-		_, err = w.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
+		_, err = cv.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
 	}
 	text := ""
 	if err != nil {
 		text = apierror.Message(err)
 	}
-	judge, isStale := w.findJudge(c, text)
+	judge, isStale := cv.findJudge(c, text)
 	account := fields.TextAt(kinds.PodSpec(c.Ref, c.After), "serviceAccountName")
 	switch {
 	case isStale:
@@ -76,9 +76,9 @@ func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
 		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
-	case lacksAccount(text) && w.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
+	case lacksAccount(text) && cv.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
 		err = errors.New("its ServiceAccount doesn't exist yet")
-	case lacksAccount(text) && w.lastingHooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
+	case lacksAccount(text) && cv.lastingHooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
 	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
 		return []finding{notChecked(c.Ref, refusedPods, err)}
@@ -88,15 +88,15 @@ func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
 
 // findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
 // a policy, so that the answer may be different afterwards.
-func (w *world) findJudge(c *view.Change, answer string) (judge string, isStale bool) {
+func (cv *clusterView) findJudge(c *view.Change, answer string) (judge string, isStale bool) {
 	namespace := c.Ref.Namespace
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
 	}
 	changes := func(kind schema.GroupKind) bool {
-		return len(w.ListChangesOf(kind, namespace)) > 0
+		return len(cv.ListChangesOf(kind, namespace)) > 0
 	}
-	home := w.FindChange(newRef(kinds.Namespace, "", namespace))
+	home := cv.FindChange(newRef(kinds.Namespace, "", namespace))
 	mayRelax := home != nil &&
 		podsecurity.CompareLevels(readLevel(home.After).Level, readLevel(home.Before).Level) <= 0 &&
 		home.DiffersAt("metadata", "labels", enforceLabel)
@@ -104,10 +104,10 @@ func (w *world) findJudge(c *view.Change, answer string) (judge string, isStale 
 	case has("violates PodSecurity"):
 		return "the Pod Security level of its namespace", mayRelax
 	case has("denied the request", "denied request"):
-		return "an admission policy", w.changesPolicy || (home != nil && home.DiffersAt("metadata", "labels"))
+		return "an admission policy", cv.changesPolicy || (home != nil && home.DiffersAt("metadata", "labels"))
 	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
 		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.After), func(l links.Link) bool {
-			return l.Use == links.AsClass && (w.Creates(l.Target) || w.lastingHooks[l.Target] != nil)
+			return l.Use == links.AsClass && (cv.Creates(l.Target) || cv.lastingHooks[l.Target] != nil)
 		})
 	case has(" per Container is ", " per Pod is ", "must specify"):
 		return "a LimitRange or ResourceQuota", changes(kinds.LimitRange) || changes(kinds.ResourceQuota)

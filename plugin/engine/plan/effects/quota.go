@@ -40,11 +40,11 @@ type budget struct {
 }
 
 // checkQuotas returns the worst finding about the quotas in the namespace of a workload.
-func (w *world) checkQuotas(ctx context.Context, c *view.Change) []finding {
+func (cv *clusterView) checkQuotas(ctx context.Context, c *view.Change) []finding {
 	if !view.RunsContinuously(c.Ref) {
 		return nil
 	}
-	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
+	budgets, err := cv.findBudgets(ctx, c.Ref.Namespace)
 	if err != nil {
 		return []finding{notChecked(c.Ref, "quotas", err)}
 	}
@@ -67,20 +67,20 @@ func (w *world) checkQuotas(ctx context.Context, c *view.Change) []finding {
 	return slow
 }
 
-func (w *world) findBudgets(ctx context.Context, namespace string) ([]budget, error) {
-	return w.budgets.Get(namespace, func() ([]budget, error) { return w.listBudgets(ctx, namespace) })
+func (cv *clusterView) findBudgets(ctx context.Context, namespace string) ([]budget, error) {
+	return cv.budgets.Get(namespace, func() ([]budget, error) { return cv.listBudgets(ctx, namespace) })
 }
 
-func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
-	quotas, err := w.ListAfter(ctx, kinds.ResourceQuota, namespace)
+func (cv *clusterView) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
+	quotas, err := cv.ListAfter(ctx, kinds.ResourceQuota, namespace)
 	if err != nil {
 		return nil, err
 	}
 	if len(quotas) == 0 {
 		return nil, nil
 	}
-	defaults, err := w.listDefaults(ctx, namespace)
-	live, _ := w.ListBefore(ctx, kinds.ResourceQuota, namespace) // ListAfter has read it
+	defaults, err := cv.listDefaults(ctx, namespace)
+	live, _ := cv.ListBefore(ctx, kinds.ResourceQuota, namespace) // ListAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
 		quota := decode[corev1.ResourceQuota](quotas[ref])
@@ -95,7 +95,7 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 				isNew:    !isCounted,
 				defaults: defaults,
 			}
-			for _, c := range w.GroupWorkloadChanges()[namespace] {
+			for _, c := range cv.GroupWorkloadChanges()[namespace] {
 				growth := b.measureGrowth(c)
 				b.growth += growth
 				if c.After == nil && !c.Handover.StopsFirst() {
@@ -178,8 +178,8 @@ func (b budget) completePod(spec map[string]any) (pod *corev1.Pod, isCounted boo
 	return pod, spec != nil && isInScope(b.quota.Spec, pod.Spec, requests.Cpu().IsZero() && requests.Memory().IsZero())
 }
 
-func (w *world) listDefaults(ctx context.Context, namespace string) (defaults []corev1.LimitRangeItem, _ error) {
-	ranges, err := w.ListAfter(ctx, kinds.LimitRange, namespace)
+func (cv *clusterView) listDefaults(ctx context.Context, namespace string) (defaults []corev1.LimitRangeItem, _ error) {
+	ranges, err := cv.ListAfter(ctx, kinds.LimitRange, namespace)
 	for _, ref := range sortRefs(ranges) {
 		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
 	}

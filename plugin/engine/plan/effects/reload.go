@@ -29,10 +29,10 @@ func isConfigEdit(o *plan.Object) bool {
 }
 
 // findReloads announces the restarts, unless the plan restarts the workload itself.
-func findReloads(ctx context.Context, w *world) (out []finding) {
-	found := w.listReloads(ctx)
+func findReloads(ctx context.Context, cv *clusterView) (out []finding) {
+	found := cv.listReloads(ctx)
 	for _, ref := range sortRefs(found) {
-		if w.FindChange(ref).EndsAllPods() {
+		if cv.FindChange(ref).EndsAllPods() {
 			continue
 		}
 		configs := found[ref]
@@ -45,25 +45,25 @@ func findReloads(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func (w *world) changesSettings(c *view.Change) bool {
-	return isConfigEdit(c.Object) && len(w.changedKeys[c]()) > 0
+func (cv *clusterView) changesSettings(c *view.Change) bool {
+	return isConfigEdit(c.Object) && len(cv.changedKeys[c]()) > 0
 }
 
 // listReloads returns the changes for which each workload asks Stakater's Reloader or Wave for a restart.
-func (w *world) listReloads(ctx context.Context) map[object.Ref][]*view.Change {
+func (cv *clusterView) listReloads(ctx context.Context) map[object.Ref][]*view.Change {
 	found := map[object.Ref][]*view.Change{}
-	_, groups := w.groupByNamespace(w.changesSettings)
+	_, groups := cv.groupByNamespace(cv.changesSettings)
 	for namespace, configs := range groups {
-		for ref, used := range w.listConfigUsers(ctx, namespace, configs) {
+		for ref, used := range cv.listConfigUsers(ctx, namespace, configs) {
 			isUsed := func(c *view.Change) bool { return used.Has(c.Ref) }
-			if w.FindPlanned(ref) == nil && !slices.ContainsFunc(configs, isUsed) {
+			if cv.FindPlanned(ref) == nil && !slices.ContainsFunc(configs, isUsed) {
 				continue
 			}
-			body, err := w.FindAfter(ctx, ref)
+			body, err := cv.FindAfter(ctx, ref)
 			if err != nil || !canRollOut(body) { // runCheck reports a failed read
 				continue
 			}
-			annotations := w.readReloader(ref, body)
+			annotations := cv.readReloader(ref, body)
 			if len(annotations) == 0 {
 				continue
 			}
@@ -79,19 +79,19 @@ func (w *world) listReloads(ctx context.Context) map[object.Ref][]*view.Change {
 // listConfigUsers returns the ConfigMaps and Secrets that each workload with rollouts reads. If the Pods can't be
 // listed, it only has the workloads of the plan, and the view has a gap. It may lack workloads that the changes
 // can't affect.
-func (w *world) listConfigUsers(ctx context.Context, namespace string, changes []*view.Change) map[object.Ref]sets.Set[object.Ref] {
+func (cv *clusterView) listConfigUsers(ctx context.Context, namespace string, changes []*view.Change) map[object.Ref]sets.Set[object.Ref] {
 	users := map[object.Ref]sets.Set[object.Ref]{}
 	add := func(workload, holder object.Ref, body map[string]any) {
 		if kinds.FindWorkload(workload.GroupKind()).RollsOut {
 			users[workload] = sets.New(links.ListTargets(holder, body, isSetting)...).Union(users[workload])
 		}
 	}
-	for _, ref := range w.ListKnownWorkloads(namespace) {
-		add(ref, ref, w.FindKnown(ref))
+	for _, ref := range cv.ListKnownWorkloads(namespace) {
+		add(ref, ref, cv.FindKnown(ref))
 	}
-	listPods := w.ListSettingUsers
+	listPods := cv.ListSettingUsers
 	if slices.ContainsFunc(changes, func(c *view.Change) bool { return mayProduceSettings(c.Object) }) {
-		listPods = w.ListPods // the names of those settings are unknown
+		listPods = cv.ListPods // the names of those settings are unknown
 	}
 	running, err := listPods(ctx, namespace, view.Active)
 	if err != nil {
@@ -115,10 +115,10 @@ func canRollOut(workload map[string]any) bool {
 type reloader map[string]any
 
 // readReloader reads a workload and its Pod template, or a Pod.
-func (w *world) readReloader(ref object.Ref, body map[string]any) reloader {
+func (cv *clusterView) readReloader(ref object.Ref, body map[string]any) reloader {
 	sources := []map[string]any{kinds.Template(ref, body), body}
-	planned := w.FindPlanned(ref)
-	if planned != nil && w.FindChange(ref) == nil { // body may come from the files
+	planned := cv.FindPlanned(ref)
+	if planned != nil && cv.FindChange(ref) == nil { // body may come from the files
 		sources = append(sources, planned.Live)
 	}
 	found := reloader{}

@@ -21,11 +21,11 @@ func (f Finder) FindReloads(ctx context.Context, p *plan.Plan) ([]plan.Reload, e
 	if !slices.ContainsFunc(p.Objects, isConfigEdit) && !slices.ContainsFunc(p.Objects, mayProduceSettings) {
 		return nil, nil
 	}
-	w := newWorld(f, p)
-	sources := w.listReloadSources(ctx)
+	cv := newClusterView(f, p)
+	sources := cv.listReloadSources(ctx)
 	var all []plan.Reload
 	for _, ref := range sortRefs(sources) {
-		reload, err := w.newReload(ctx, ref, sources[ref])
+		reload, err := cv.newReload(ctx, ref, sources[ref])
 		if cluster.IsFailedRead(err) {
 			return all, err
 		}
@@ -33,7 +33,7 @@ func (f Finder) FindReloads(ctx context.Context, p *plan.Plan) ([]plan.Reload, e
 			all = append(all, reload)
 		}
 	}
-	return all, w.Gaps().Failed
+	return all, cv.Gaps().Failed
 }
 
 // mayProduceSettings reports whether the plan writes a custom resource such as a SealedSecret.
@@ -42,19 +42,19 @@ func mayProduceSettings(o *plan.Object) bool {
 }
 
 // listReloadSources returns the objects of the plan whose writes may change the settings of each workload.
-func (w *world) listReloadSources(ctx context.Context) map[object.Ref][]*plan.Object {
+func (cv *clusterView) listReloadSources(ctx context.Context) map[object.Ref][]*plan.Object {
 	sources := map[object.Ref][]*plan.Object{}
-	for ref, configs := range w.listReloads(ctx) { // an annotation may name settings that no Pod refers to
+	for ref, configs := range cv.listReloads(ctx) { // an annotation may name settings that no Pod refers to
 		for _, c := range configs {
 			sources[ref] = append(sources[ref], c.Object)
 		}
 	}
-	_, groups := w.groupByNamespace(func(c *view.Change) bool { return w.changesSettings(c) || mayProduceSettings(c.Object) })
+	_, groups := cv.groupByNamespace(func(c *view.Change) bool { return cv.changesSettings(c) || mayProduceSettings(c.Object) })
 	for namespace, changes := range groups {
 		known := newProducers(changes)
-		for ref, used := range w.listConfigUsers(ctx, namespace, changes) {
+		for ref, used := range cv.listConfigUsers(ctx, namespace, changes) {
 			for _, config := range sortRefs(used) {
-				if found := w.findSources(ctx, config, known); len(found) > 0 {
+				if found := cv.findSources(ctx, config, known); len(found) > 0 {
 					sources[ref] = append(sources[ref], found...)
 				}
 			}
@@ -83,53 +83,53 @@ func newProducers(changes []*view.Change) producers {
 }
 
 // findSources returns a changed ConfigMap or Secret itself, or else the changed objects that own it.
-func (w *world) findSources(ctx context.Context, config object.Ref, known producers) (found []*plan.Object) {
-	if c := w.FindChange(config); c != nil && w.changesSettings(c) {
+func (cv *clusterView) findSources(ctx context.Context, config object.Ref, known producers) (found []*plan.Object) {
+	if c := cv.FindChange(config); c != nil && cv.changesSettings(c) {
 		return append(found, c.Object)
 	}
 	if len(known.bodies) == 0 {
 		return nil
 	}
-	owners, err := w.findChangedOwners(ctx, config, known)
+	owners, err := cv.findChangedOwners(ctx, config, known)
 	if err == nil && len(owners) > 0 {
 		return owners
 	}
 	// Its owners can't be read, or its operator sets none, as cert-manager does.
 	for _, ref := range known.index.findByName(config) {
 		if declares(ref, known.bodies[ref], config, false) {
-			found = append(found, w.FindPlanned(ref))
+			found = append(found, cv.FindPlanned(ref))
 		}
 	}
 	return found
 }
 
-func (w *world) findChangedOwners(ctx context.Context, config object.Ref, known producers) ([]*plan.Object, error) {
-	body, err := w.FindMetadata(ctx, config)
+func (cv *clusterView) findChangedOwners(ctx context.Context, config object.Ref, known producers) ([]*plan.Object, error) {
+	body, err := cv.FindMetadata(ctx, config)
 	if err != nil {
 		return nil, err
 	}
-	owners, _, err := w.FindRoots(ctx, &unstructured.Unstructured{Object: body}, known.roots, pods.MaxOwners)
+	owners, _, err := cv.FindRoots(ctx, &unstructured.Unstructured{Object: body}, known.roots, pods.MaxOwners)
 	return owners, err
 }
 
 // newReload returns no sources for a workload that can't restart. It leaves out the workload's own operator, whose
 // report decides.
-func (w *world) newReload(ctx context.Context, ref object.Ref, sources []*plan.Object) (plan.Reload, error) {
-	after, err := w.FindAfter(ctx, ref)
+func (cv *clusterView) newReload(ctx context.Context, ref object.Ref, sources []*plan.Object) (plan.Reload, error) {
+	after, err := cv.FindAfter(ctx, ref)
 	if err != nil || !canRollOut(after) {
 		return plan.Reload{}, err
 	}
-	m, err := w.cluster.Mapping(ctx, ref.GroupKind(), "")
+	m, err := cv.cluster.Mapping(ctx, ref.GroupKind(), "")
 	if err != nil {
 		return plan.Reload{}, err
 	}
 	workload := &plan.Object{Manifest: sources[0].Manifest, Ref: ref, Mapping: m, Desired: object.Object{Body: after}, Live: after}
-	if planned := w.FindPlanned(ref); planned != nil {
+	if planned := cv.FindPlanned(ref); planned != nil {
 		workload.Live = planned.Live
 		workload.Strategy = planned.Strategy
 	}
 	if workload.HasOnlyMetadata() {
-		workload.Live, err = w.FindLive(ctx, ref)
+		workload.Live, err = cv.FindLive(ctx, ref)
 		if err != nil {
 			return plan.Reload{}, err
 		}
@@ -144,7 +144,7 @@ func (w *world) newReload(ctx context.Context, ref object.Ref, sources []*plan.O
 	return plan.Reload{
 		Workload:    workload,
 		Sources:     sortRefs(refs),
-		HasReloader: w.plan.Rules.HasReloader(workload.Live) || w.plan.Rules.HasReloader(after),
-		WasReady:    w.plan.WasReady(workload),
+		HasReloader: cv.plan.Rules.HasReloader(workload.Live) || cv.plan.Rules.HasReloader(after),
+		WasReady:    cv.plan.WasReady(workload),
 	}, nil
 }

@@ -17,10 +17,10 @@ import (
 )
 
 // findRestarts reports the Pods that a plan restarts or stops.
-func findRestarts(ctx context.Context, w *world) []finding {
+func findRestarts(ctx context.Context, cv *clusterView) []finding {
 	var served cluster.Cache[string, *servedPods]
 	var out []finding
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		running := c.CountPodsBefore()
 		if !view.RunsContinuously(c.Ref) || !c.IsEdit() || running == 0 {
 			continue
@@ -28,7 +28,7 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		all := describeAll(running, "Pod")
 		restarted := min(running, c.CountPodsAfter()) - c.ReadPartition()
 		// Files don't show which of two numbers is running, or what an autoscaler has set.
-		isUncounted := w.comparesFiles &&
+		isUncounted := cv.comparesFiles &&
 			!c.Is(kinds.Pod) &&
 			(c.DiffersAt("spec", "replicas") || object.Field(c.After, "spec", "replicas") == nil)
 		counted := running
@@ -39,7 +39,7 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		_, unavailable := readRollout(c)
 		switch {
 		case c.CountPodsAfter() == 0 && c.DiffersAt("spec", "replicas"):
-			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all).noteIf(w.isRelieved(ctx, c, &served)))
+			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all).noteIf(cv.isRelieved(ctx, c, &served)))
 		case c.DeletesPods():
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
 		case !c.RestartsPods() || restarted <= 0:
@@ -102,26 +102,26 @@ type servedPods struct {
 
 // isRelieved reports whether the Service of a stopped workload has other ready Pods. Either it selects the
 // workload now, or its Pods run the same images on the same ports. The check of endpoints has read both lists.
-func (w *world) isRelieved(ctx context.Context, c *view.Change, cache *cluster.Cache[string, *servedPods]) bool {
-	served, err := cache.Get(c.Ref.Namespace, func() (*servedPods, error) { return w.findServed(ctx, c.Ref.Namespace) })
+func (cv *clusterView) isRelieved(ctx context.Context, c *view.Change, cache *cluster.Cache[string, *servedPods]) bool {
+	served, err := cache.Get(c.Ref.Namespace, func() (*servedPods, error) { return cv.findServed(ctx, c.Ref.Namespace) })
 	own := readTargetOfSelector(c.Ref, c.Before)
 	return err == nil && (served.workloads.Has(c) || (len(own.Ports) > 0 && served.programs.Has(describeServer(own))))
 }
 
-func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, error) {
+func (cv *clusterView) findServed(ctx context.Context, namespace string) (*servedPods, error) {
 	served := &servedPods{sets.New[*view.Change](), sets.New[string]()}
-	services, err := w.ListBefore(ctx, kinds.Service, namespace)
+	services, err := cv.ListBefore(ctx, kinds.Service, namespace)
 	if err != nil {
 		return served, err
 	}
 	if len(services) == 0 {
 		return served, nil
 	}
-	pods, err := w.ListPods(ctx, namespace, view.Active)
-	now, _ := w.PredictBackends(namespace, pods)
+	pods, err := cv.ListPods(ctx, namespace, view.Active)
+	now, _ := cv.PredictBackends(namespace, pods)
 	for ref, before := range services {
 		after := before
-		c := w.FindChange(ref)
+		c := cv.FindChange(ref)
 		if c != nil {
 			after = c.After
 		}

@@ -15,27 +15,27 @@ import (
 )
 
 // findEarlyStops reports the workloads that are deleted before their successors start.
-func findEarlyStops(_ context.Context, w *world) []finding {
-	isRival := func(c *view.Change) bool { return !c.Handover.IsGiver }
-	return w.reportEarlyDeletions(isRival, "stops before %s starts: %s")
+func findEarlyStops(_ context.Context, cv *clusterView) []finding {
+	isRival := func(c *view.Change) bool { return !c.Handover.IsCurrentHolder }
+	return cv.reportEarlyDeletions(isRival, "stops before %s starts: %s")
 }
 
-// findDeletedGivers reports the objects that are deleted before others take their hosts or node ports.
-func findDeletedGivers(_ context.Context, w *world) []finding {
-	isDeletedGiver := func(c *view.Change) bool {
+// findDeletedCurrentHolders reports the objects that are deleted before others take their hosts or node ports.
+func findDeletedCurrentHolders(_ context.Context, cv *clusterView) []finding {
+	isDeletedCurrentHolder := func(c *view.Change) bool {
 		isScaler := c.Is(links.ListScalers()...) // its Pods keep serving
-		return c.Handover.IsGiver && c.Op == plan.OpDelete && !isScaler
+		return c.Handover.IsCurrentHolder && c.Op == plan.OpDelete && !isScaler
 	}
-	return w.reportEarlyDeletions(isDeletedGiver, "is deleted before %s is written: %s")
+	return cv.reportEarlyDeletions(isDeletedCurrentHolder, "is deleted before %s is written: %s")
 }
 
 // reportEarlyDeletions gives the format the successors and the reason.
-func (w *world) reportEarlyDeletions(isSelected func(*view.Change) bool, format string) (out []finding) {
-	for _, c := range slice.Filter(w.ListChanges(), isSelected) {
+func (cv *clusterView) reportEarlyDeletions(isSelected func(*view.Change) bool, format string) (out []finding) {
+	for _, c := range slice.Filter(cv.ListChanges(), isSelected) {
 		var causes []*view.Change
 		var names []plan.EffectObject
 		for _, o := range c.Handover.Successors {
-			successor := w.FindChange(o.Ref)
+			successor := cv.FindChange(o.Ref)
 			if successor != nil {
 				causes = append(causes, successor)
 				names = append(names, plan.EffectObject(o.Ref))
@@ -64,12 +64,12 @@ func withOldStrategy(c *view.Change) *view.Change {
 }
 
 // findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node.
-func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findWaitsForClaims(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.Deployment) || !c.IsEdit() || !c.RestartsPods() || c.CountPodsBefore() == 0 || stopsAllPodsFirst(c) {
 			continue
 		}
-		name, mode := w.findKeptClaim(ctx, c)
+		name, mode := cv.findKeptClaim(ctx, c)
 		if name != "" {
 			f := warn(c.Ref, "may wait for its own PVC %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
 				name, mode)
@@ -81,13 +81,13 @@ func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
 
 // findKeptClaim returns a claim for one node or one Pod that the old and the new Pods of a workload use. An
 // unreadable claim doesn't count, so that --fail-on restart needs no further right.
-func (w *world) findKeptClaim(ctx context.Context, c *view.Change) (name, mode string) {
+func (cv *clusterView) findKeptClaim(ctx context.Context, c *view.Change) (name, mode string) {
 	before := kinds.ListClaimUses(c.Ref, c.Before)
 	for _, use := range kinds.ListClaimUses(c.Ref, c.After) {
 		if !slices.ContainsFunc(before, func(old kinds.ClaimUse) bool { return old.Name == use.Name }) {
 			continue
 		}
-		claim, err := w.FindAfter(ctx, newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, use.Name))
+		claim, err := cv.FindAfter(ctx, newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, use.Name))
 		mode := kinds.FindExclusiveMode(claim)
 		if err == nil && mode != "" {
 			return use.Name, mode

@@ -22,18 +22,18 @@ import (
 
 const gainedRights = "gained permissions"
 
-// right is one verb on one resource. An empty namespace means the whole cluster.
-type right struct {
+// permission is one verb on one resource. An empty namespace means the whole cluster.
+type permission struct {
 	namespace, resource, verb string
 	isSensitive               bool
 }
 
 // gain has the new rights of one subject, each with the changes that grant it.
-type gain map[right][]*view.Change
+type gain map[permission][]*view.Change
 
 // rightsCheck compares the rights of subjects before and after a plan.
 type rightsCheck struct {
-	*world
+	*clusterView
 	before, after roleSet
 	// old has the live bindings that may matter, see indexBindings.
 	old map[string]map[object.Ref][]binding
@@ -49,21 +49,21 @@ type heldKey struct {
 }
 
 // findGainedRights reports each subject that gets a right that none of its bindings grants now.
-func findGainedRights(ctx context.Context, w *world) []finding {
-	namespaces, suspects := w.groupByNamespace(w.mayGrant)
+func findGainedRights(ctx context.Context, cv *clusterView) []finding {
+	namespaces, suspects := cv.groupByNamespace(cv.mayGrant)
 	if len(namespaces) == 0 {
 		return nil
 	}
 	r := &rightsCheck{
-		world:  w,
-		gains:  map[object.Ref]gain{},
-		held:   map[heldKey]ruleIndex{},
-		before: roleSet{w.FindBefore, w.ListBefore, map[object.Ref]resolvedRole{}},
-		after:  roleSet{w.FindAfter, w.ListAfter, map[object.Ref]resolvedRole{}},
+		clusterView: cv,
+		gains:       map[object.Ref]gain{},
+		held:        map[heldKey]ruleIndex{},
+		before:      roleSet{cv.FindBefore, cv.ListBefore, map[object.Ref]resolvedRole{}},
+		after:       roleSet{cv.FindAfter, cv.ListAfter, map[object.Ref]resolvedRole{}},
 	}
 	bindings := r.listBindings(ctx, namespaces, suspects)
 	r.old = indexBindings(bindings)
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if isBinding(c.Ref) {
 			bindings[c.Ref] = c.After
 		}
@@ -72,7 +72,7 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
 		mayGainRights := len(b.subjects) > 0 &&
-			(w.mayGrant(w.FindChange(ref)) || w.mayGrant(w.FindChange(b.role)) || (changesClusterRole && b.role.Namespace == ""))
+			(cv.mayGrant(cv.FindChange(ref)) || cv.mayGrant(cv.FindChange(b.role)) || (changesClusterRole && b.role.Namespace == ""))
 		if mayGainRights {
 			r.addGains(ctx, b)
 		}
@@ -81,7 +81,7 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 }
 
 // mayGrant reports whether a change may add rights. c may be nil.
-func (w *world) mayGrant(c *view.Change) bool {
+func (cv *clusterView) mayGrant(c *view.Change) bool {
 	switch {
 	case c == nil || c.After == nil:
 		return false
@@ -90,7 +90,7 @@ func (w *world) mayGrant(c *view.Change) bool {
 	case !c.Is(kinds.Role, kinds.ClusterRole):
 		return false
 	}
-	return w.widensRole[c]() ||
+	return cv.widensRole[c]() ||
 		(c.Is(kinds.ClusterRole) && (c.DiffersAt("aggregationRule") || c.DiffersAt("metadata", "labels")))
 }
 
@@ -171,7 +171,7 @@ func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject ob
 }
 
 // newRight converts a rule with one verb, and with one resource or URL.
-func newRight(namespace string, rule rbacv1.PolicyRule) right {
+func newRight(namespace string, rule rbacv1.PolicyRule) permission {
 	verb := rule.Verbs[0]
 	group := strings.Join(rule.APIGroups, "")
 	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
@@ -188,7 +188,7 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 	if len(rule.ResourceNames) > 0 {
 		resource += " named " + rule.ResourceNames[0]
 	}
-	return right{namespace, resource, verb, isSensitive}
+	return permission{namespace, resource, verb, isSensitive}
 }
 
 func (r *rightsCheck) describeGains() []finding {
@@ -286,7 +286,7 @@ func (g gain) describe(subject object.Ref) finding {
 	sensitive := gain{}
 	other := gain{}
 	for added, causes := range g {
-		_, isEverywhere := g[right{"", added.resource, added.verb, added.isSensitive}]
+		_, isEverywhere := g[permission{"", added.resource, added.verb, added.isSensitive}]
 		if isEverywhere && added.namespace != "" {
 			continue
 		}
@@ -312,9 +312,9 @@ func (g gain) describe(subject object.Ref) finding {
 
 // listPhrases returns texts such as "get, list on pods, services in namespace shop".
 func (g gain) listPhrases() []string {
-	verbs := map[right][]string{}
+	verbs := map[permission][]string{}
 	for added := range g {
-		key := right{namespace: added.namespace, resource: added.resource}
+		key := permission{namespace: added.namespace, resource: added.resource}
 		verbs[key] = append(verbs[key], added.verb)
 	}
 	resources := map[string][]string{} // by namespace and verbs

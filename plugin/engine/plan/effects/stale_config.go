@@ -18,22 +18,22 @@ import (
 )
 
 // findStaleConfig reports running Pods that only read a changed key when they start.
-func findStaleConfig(ctx context.Context, w *world) []finding {
+func findStaleConfig(ctx context.Context, cv *clusterView) []finding {
 	var out []finding
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.ConfigMap, kinds.Secret) || !c.IsEdit() {
 			continue
 		}
-		changed := w.changedKeys[c]()
+		changed := cv.changedKeys[c]()
 		if len(changed) == 0 {
 			continue
 		}
-		pods, err := w.FindUsers(ctx, c.Ref, view.Active)
+		pods, err := cv.FindUsers(ctx, c.Ref, view.Active)
 		if err != nil {
 			out = append(out, notChecked(c.Ref, "Pods that keep old values", err))
 			continue
 		}
-		out = append(out, w.findStaleReaders(ctx, c, changed, pods)...)
+		out = append(out, cv.findStaleReaders(ctx, c, changed, pods)...)
 	}
 	return out
 }
@@ -68,14 +68,14 @@ func findChangedKeys(c *view.Change) sets.Set[string] {
 	return keys
 }
 
-func (w *world) findStaleReaders(
+func (cv *clusterView) findStaleReaders(
 	ctx context.Context, config *view.Change, changed sets.Set[string], pods []view.User,
 ) []finding {
 	owners := view.Bodies{}
 	keys := map[object.Ref]sets.Set[string]{}
 	counts := map[object.Ref]int{}
 	for _, p := range pods {
-		if !p.IsRunning() || p.Owner.Group == "batch" || w.FindChange(p.Owner).EndsAllPods() {
+		if !p.IsRunning() || p.Owner.Group == "batch" || cv.FindChange(p.Owner).EndsAllPods() {
 			continue
 		}
 		stale := findKeysReadAtStart(fields.MapAt(p.Object, "spec"), p.Links, changed)
@@ -87,15 +87,15 @@ func (w *world) findStaleReaders(
 	}
 	var out []finding
 	for _, owner := range sortRefs(owners) {
-		body, err := w.FindAfter(ctx, owner)
+		body, err := cv.FindAfter(ctx, owner)
 		if err != nil || body == nil { // the annotations of the Pod decide
 			body = owners[owner]
 		}
-		if w.readReloader(owner, body).watches(config, true) {
+		if cv.readReloader(owner, body).watches(config, true) {
 			continue
 		}
 		n := counts[owner]
-		c := w.FindChange(owner)
+		c := cv.FindChange(owner)
 		if c != nil && c.RestartsPods() {
 			n = min(n, c.ReadPartition())
 		}

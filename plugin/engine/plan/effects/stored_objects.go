@@ -20,9 +20,9 @@ import (
 
 // findDroppedFields reports definitions that drop a field or version that stored objects use. It
 // only lists the objects if the definition drops anything.
-func findDroppedFields(ctx context.Context, w *world) []finding {
+func findDroppedFields(ctx context.Context, cv *clusterView) []finding {
 	var out []finding
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.CustomResourceDefinition) || c.Op != plan.OpUpdate {
 			continue
 		}
@@ -30,12 +30,12 @@ func findDroppedFields(ctx context.Context, w *world) []finding {
 		if d.listed == "" || len(d.unserved)+len(d.narrowed) == 0 {
 			continue
 		}
-		stored, err := w.ListVersion(ctx, d.kind.WithVersion(d.listed))
+		stored, err := cv.ListVersion(ctx, d.kind.WithVersion(d.listed))
 		if err != nil {
 			out = append(out, notChecked(c.Ref, "dropped fields and versions", err))
 			continue
 		}
-		out = append(out, w.checkStored(d, stored)...)
+		out = append(out, cv.checkStored(d, stored)...)
 	}
 	return out
 }
@@ -113,17 +113,17 @@ func mayDropField(old, next map[string]any) bool {
 }
 
 // checkStored judges the objects of the plan by their new content.
-func (w *world) checkStored(d definitionChange, stored view.Bodies) []finding {
+func (cv *clusterView) checkStored(d definitionChange, stored view.Bodies) []finding {
 	dropped := sets.New[string]()
 	var users []string
 	for _, ref := range sortRefs(stored) {
 		body := stored[ref]
 		versions := listWrittenVersions(stored[ref])
-		o := w.FindPlanned(ref)
-		if o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
+		o := cv.FindPlanned(ref)
+		if o != nil && !o.IsRemovedFromFiles() && !cv.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
 		}
-		c := w.FindChange(ref)
+		c := cv.FindChange(ref)
 		if c != nil {
 			body = c.After
 		}

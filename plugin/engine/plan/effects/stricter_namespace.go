@@ -18,14 +18,14 @@ import (
 
 // findStricterNamespaces reports the workloads whose next Pods a new Pod Security level or quota will refuse.
 // It judges what the user may read, so that --fail-on pods-refused needs no further right.
-func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findStricterNamespaces(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		switch {
-		case w.cluster == nil || c.After == nil:
+		case cv.cluster == nil || c.After == nil:
 		case enforcesNewLevel(c):
-			out = append(out, w.checkLevel(ctx, c)...)
+			out = append(out, cv.checkLevel(ctx, c)...)
 		case c.Is(kinds.ResourceQuota) && c.DiffersAt("spec"):
-			out = append(out, w.checkNewQuota(ctx, c)...)
+			out = append(out, cv.checkNewQuota(ctx, c)...)
 		}
 	}
 	for i := range out {
@@ -50,12 +50,12 @@ func readLevel(namespace map[string]any) podsecurity.LevelVersion {
 	return found.Enforce
 }
 
-func (w *world) checkLevel(ctx context.Context, namespace *view.Change) (out []finding) {
+func (cv *clusterView) checkLevel(ctx context.Context, namespace *view.Change) (out []finding) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
 		return []finding{cannotJudge(namespace.Ref, refusedPods, err)}
 	}
-	residents, err := w.listResidents(ctx, namespace.Ref.Name)
+	residents, err := cv.listResidents(ctx, namespace.Ref.Name)
 	if err != nil {
 		out = append(out, partlyChecked(namespace.Ref, refusedPods, err))
 	}
@@ -76,16 +76,16 @@ func (w *world) checkLevel(ctx context.Context, namespace *view.Change) (out []f
 }
 
 // checkNewQuota finds the limits that are below the use, and the resources that containers must now declare.
-func (w *world) checkNewQuota(ctx context.Context, c *view.Change) (out []finding) {
-	residents, err := w.listResidents(ctx, c.Ref.Namespace)
+func (cv *clusterView) checkNewQuota(ctx context.Context, c *view.Change) (out []finding) {
+	residents, err := cv.listResidents(ctx, c.Ref.Namespace)
 	if err != nil {
 		out = append(out, partlyChecked(c.Ref, refusedPods, err))
 	}
 	if len(residents) == 0 {
 		return out
 	}
-	defaults, readErr := w.listDefaults(ctx, c.Ref.Namespace)
-	pods, _ := w.ListPods(ctx, c.Ref.Namespace, view.Active) // listResidents has the same error
+	defaults, readErr := cv.listDefaults(ctx, c.Ref.Namespace)
+	pods, _ := cv.ListPods(ctx, c.Ref.Namespace, view.Active) // listResidents has the same error
 	before := decode[corev1.ResourceQuota](c.Before).Spec.Hard
 	quota := decode[corev1.ResourceQuota](c.After)
 	for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
@@ -97,7 +97,7 @@ func (w *world) checkNewQuota(ctx context.Context, c *view.Change) (out []findin
 		for _, p := range pods {
 			b.used += b.measureSpec(fields.MapAt(p.Object, "spec"))
 		}
-		for _, workload := range w.GroupWorkloadChanges()[c.Ref.Namespace] {
+		for _, workload := range cv.GroupWorkloadChanges()[c.Ref.Namespace] {
 			b.used += b.measureGrowth(workload)
 		}
 		if b.used > b.hard {

@@ -19,8 +19,8 @@ import (
 // These checks are about the time in which old Pods still run, and their successors start.
 
 // findOtherWriters reports the workloads that start on a volume which a workload outside the project writes to.
-func findOtherWriters(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findOtherWriters(_ context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		for _, other := range c.Handover.OtherWriters {
 			out = append(out, warn(c.Ref, "starts beside %s, which isn't in these files: %s", other.Ref.Brief(), other.Shared))
 		}
@@ -30,10 +30,10 @@ func findOtherWriters(_ context.Context, w *world) (out []finding) {
 
 // findSinglePodGaps reports the traffic that follows the new labels of a workload's only Pod. The workload stops
 // the old Pod as soon as the new one is ready.
-func findSinglePodGaps(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.ListChanges() {
+func findSinglePodGaps(_ context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
 		for _, wait := range c.Handover.Waits {
-			workload := w.FindChange(wait.For)
+			workload := cv.FindChange(wait.For)
 			if wait.Until != plan.UntilHalfway || wait.Service != c.Ref || workload == nil {
 				continue
 			}
@@ -56,24 +56,24 @@ const minLostPods = 2
 
 // findShrunkSuccessors reports the new workloads that start with at most half of the Pods which an autoscaler has
 // given their predecessor.
-func findShrunkSuccessors(ctx context.Context, w *world) (out []finding) {
-	if w.cluster == nil {
+func findShrunkSuccessors(ctx context.Context, cv *clusterView) (out []finding) {
+	if cv.cluster == nil {
 		return nil
 	}
-	for _, old := range w.plan.ListOutgoing() {
+	for _, old := range cv.plan.ListOutgoing() {
 		count := view.ReadInt(old.Live, 1, "spec", "replicas")
 		if count <= minLostPods {
 			continue
 		}
-		successors := w.findSuccessors(old)
+		successors := cv.findSuccessors(old)
 		start := 0
 		for _, c := range successors {
-			start += max(c.CountPodsAfter(), w.findMinReplicas(c.Ref))
+			start += max(c.CountPodsAfter(), cv.findMinReplicas(c.Ref))
 		}
 		if len(successors) == 0 || 2*start > count || count-start < minLostPods {
 			continue
 		}
-		isScaled, err := w.pods.HasAutoscaler(ctx, old.Ref)
+		isScaled, err := cv.pods.HasAutoscaler(ctx, old.Ref)
 		switch {
 		case err != nil:
 			out = append(out, notChecked(successors[0].Ref, "the autoscaler of "+old.Ref.Brief(), err))
@@ -86,9 +86,9 @@ func findShrunkSuccessors(ctx context.Context, w *world) (out []finding) {
 }
 
 // findSuccessors returns the new workloads with the images of an outgoing one, or with the traffic of its Service.
-func (w *world) findSuccessors(old *plan.Object) []*view.Change {
+func (cv *clusterView) findSuccessors(old *plan.Object) []*view.Change {
 	targets := sets.New[object.Ref]()
-	for _, service := range w.ListChangesOf(kinds.Service, old.Ref.Namespace) {
+	for _, service := range cv.ListChangesOf(kinds.Service, old.Ref.Namespace) {
 		if selects(links.FindSelector(service.Ref, service.Before), kinds.ReadPodLabels(old.Ref, old.Live)) {
 			for _, wait := range service.Handover.Waits {
 				targets.Insert(wait.For)
@@ -96,7 +96,7 @@ func (w *world) findSuccessors(old *plan.Object) []*view.Change {
 		}
 	}
 	images := kinds.ListImageNames(old.Ref, old.Live)
-	return slice.Filter(w.GroupWorkloadChanges()[old.Ref.Namespace], func(c *view.Change) bool {
+	return slice.Filter(cv.GroupWorkloadChanges()[old.Ref.Namespace], func(c *view.Change) bool {
 		if !isNewWorkload(c) || c.Is(kinds.DaemonSet) {
 			return false
 		}
@@ -110,9 +110,9 @@ func selects(selector labels.Selector, set labels.Set) bool {
 }
 
 // findMinReplicas returns the minimum that an autoscaler of the plan gives a new workload, or 0.
-func (w *world) findMinReplicas(workload object.Ref) int {
+func (cv *clusterView) findMinReplicas(workload object.Ref) int {
 	for _, kind := range links.ListScalers() {
-		for _, c := range w.ListChangesOf(kind, workload.Namespace) {
+		for _, c := range cv.ListChangesOf(kind, workload.Namespace) {
 			target, _ := links.FindScaled(c.Ref, c.After)
 			if target == workload {
 				return max(view.ReadInt(c.After, 0, "spec", "minReplicas"), view.ReadInt(c.After, 0, "spec", "minReplicaCount"))

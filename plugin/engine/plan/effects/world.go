@@ -26,8 +26,8 @@ func sortRefs[T any](all map[object.Ref]T) []object.Ref {
 	return slices.SortedFunc(maps.Keys(all), object.CompareRefs)
 }
 
-// world is the view of a plan, with what only effects need to know. It is safe for concurrent use.
-type world struct {
+// clusterView is the view of a plan, with what only effects need to know. It is safe for concurrent use.
+type clusterView struct {
 	*view.View
 	cluster    Cluster
 	pods       *pods.Reader
@@ -61,8 +61,8 @@ type caches struct {
 	budgets cluster.Cache[string, []budget]
 }
 
-func newWorld(f Finder, p *plan.Plan) *world {
-	w := &world{
+func newClusterView(f Finder, p *plan.Plan) *clusterView {
+	w := &clusterView{
 		View:           view.New(f.Pods, p),
 		cluster:        f.Cluster,
 		pods:           f.Pods,
@@ -83,35 +83,35 @@ func newWorld(f Finder, p *plan.Plan) *world {
 	return w
 }
 
-func (w *world) buildIndexes() {
-	for _, o := range w.plan.Omitted {
-		w.omitted[o] = true
+func (cv *clusterView) buildIndexes() {
+	for _, o := range cv.plan.Omitted {
+		cv.omitted[o] = true
 	}
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		reserved := fields.MapAt(c.After, "spec", "claimRef")
 		if c.Is(kinds.PersistentVolume) {
-			w.reservedClaims[newRef(kinds.PersistentVolumeClaim, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
+			cv.reservedClaims[newRef(kinds.PersistentVolumeClaim, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
 		}
-		w.changesPolicy = w.changesPolicy || isPolicy(c.Ref)
-		w.widensRole[c] = sync.OnceValue(func() bool {
+		cv.changesPolicy = cv.changesPolicy || isPolicy(c.Ref)
+		cv.widensRole[c] = sync.OnceValue(func() bool {
 			return len(indexRules(readRules(c.Before)).findUncovered(readRules(c.After))) > 0
 		})
-		w.changedKeys[c] = sync.OnceValue(func() sets.Set[string] { return findChangedKeys(c) })
+		cv.changedKeys[c] = sync.OnceValue(func() sets.Set[string] { return findChangedKeys(c) })
 	}
-	w.outgoing = sync.OnceValue(func() map[string][]*plan.Object {
+	cv.outgoing = sync.OnceValue(func() map[string][]*plan.Object {
 		index := map[string][]*plan.Object{}
-		for _, o := range w.plan.ListOutgoing() {
+		for _, o := range cv.plan.ListOutgoing() {
 			index[o.Ref.Namespace] = append(index[o.Ref.Namespace], o)
 		}
 		return index
 	})
-	w.creators = newCreators(w)
+	cv.creators = newCreators(cv)
 }
 
 // groupByNamespace returns the sorted namespaces of the selected changes, and the changes in each.
-func (w *world) groupByNamespace(selects func(*view.Change) bool) ([]string, map[string][]*view.Change) {
+func (cv *clusterView) groupByNamespace(selects func(*view.Change) bool) ([]string, map[string][]*view.Change) {
 	groups := map[string][]*view.Change{}
-	for _, c := range w.ListChanges() {
+	for _, c := range cv.ListChanges() {
 		if selects(c) {
 			groups[c.Ref.Namespace] = append(groups[c.Ref.Namespace], c)
 		}

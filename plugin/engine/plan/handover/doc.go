@@ -5,7 +5,7 @@
 //	traffic_first.go  unless the new Pods may need that change
 //	routes.go         who serves each host and path, before and after the run
 //	addresses.go      any other update that replaces the name of a departing Service waits too
-//	exchanges.go      the giver of an exclusive value, such as a host, goes directly before its taker
+//	exchanges.go      the current holder of an exclusive value, such as a host, goes directly before its next holder
 //	losses.go         unless its deletion loses something
 //	rivals.go         a departing workload is deleted before a new one takes its volume or host port
 //	writers.go        which live Pods use that volume, whatever record has them

@@ -13,20 +13,20 @@ import (
 
 const nodePortQuota = "services.nodeports"
 
-// refuseIfQuotaLags refuses the taker of a node port if a full quota would also prevent the restoration of the giver.
-// If a Service drops a port and keeps its type, the quota counts that port for some more minutes.
+// refuseIfQuotaLags refuses the next holder of a node port if a full quota would also prevent the restoration of the
+// current holder. If a Service drops a port and keeps its type, the quota counts that port for some more minutes.
 func (s *search) refuseIfQuotaLags(ctx context.Context, x Exchange) error {
-	giver := s.desired[x.Giver]
-	isNeighbour := x.Giver.GroupKind() == kinds.Service && x.Giver.Namespace == x.Taker.Ref.Namespace
-	if !isNeighbour || !s.isWritten(giver) || !s.isWritten(x.Taker) {
+	currentHolder := s.desired[x.CurrentHolder]
+	isNeighbour := x.CurrentHolder.GroupKind() == kinds.Service && x.CurrentHolder.Namespace == x.NextHolder.Ref.Namespace
+	if !isNeighbour || !s.isWritten(currentHolder) || !s.isWritten(x.NextHolder) {
 		return nil
 	}
-	keepsType := fields.TextAt(giver.Live, "spec", "type") == fields.TextAt(giver.PredictResult(), "spec", "type")
-	needed := countAddedNodePorts(x.Taker)
-	if !keepsType || countAddedNodePorts(giver) >= 0 || needed <= 0 {
+	keepsType := fields.TextAt(currentHolder.Live, "spec", "type") == fields.TextAt(currentHolder.PredictResult(), "spec", "type")
+	needed := countAddedNodePorts(x.NextHolder)
+	if !keepsType || countAddedNodePorts(currentHolder) >= 0 || needed <= 0 {
 		return nil
 	}
-	quotas, err := s.Pods.ListKind(ctx, kinds.ResourceQuota, x.Giver.Namespace)
+	quotas, err := s.Pods.ListKind(ctx, kinds.ResourceQuota, x.CurrentHolder.Namespace)
 	for _, live := range quotas {
 		after := live.Object
 		planned := s.desired[object.RefOf(live.Object)]
@@ -37,10 +37,10 @@ func (s *search) refuseIfQuotaLags(ctx context.Context, x Exchange) error {
 		used, _ := readNodePorts(live.Object, "status", "used")
 		if isLimited && used+needed > hard {
 			problem := fmt.Sprintf("ResourceQuota %s would count %s twice for some minutes", live.GetName(), x.Value)
-			refuseSuccessor(x.Taker, "", x.scrub(problem), fmt.Sprintf("Raise its %s to %d, or move the port in two runs.", nodePortQuota, used+needed))
+			refuseSuccessor(x.NextHolder, "", x.scrub(problem), fmt.Sprintf("Raise its %s to %d, or move the port in two runs.", nodePortQuota, used+needed))
 		}
 	}
-	return s.tolerate("a quota has room for "+x.Taker.Ref.Brief(), err)
+	return s.tolerate("a quota has room for "+x.NextHolder.Ref.Brief(), err)
 }
 
 func readNodePorts(quota map[string]any, keys ...string) (count int, isSet bool) {

@@ -19,7 +19,7 @@ func TestNodePortOnlyMovesIfItsQuotaHasRoom(t *testing.T) {
 			after:  service("a", "{port: 1}") + service("b", "{port: 2}"),
 			others: newObject("v1", "ResourceQuota", "q", "spec: {hard: {services.nodeports: '"+hard+"'}}, status: {used: {services.nodeports: '2'}}"),
 			adjust: func(p *plan.Plan, settings *handover.Planner) {
-				settings.Exchanges = []handover.Exchange{{Giver: p.Objects[0].Ref, Taker: p.Objects[1], Value: "the port"}}
+				settings.Exchanges = []handover.Exchange{{CurrentHolder: p.Objects[0].Ref, NextHolder: p.Objects[1], Value: "the port"}}
 			},
 			want: lines(want),
 		}
@@ -41,9 +41,9 @@ func TestRefusalHoldsAWholeChainOfExchanges(t *testing.T) {
 		all = p.Objects
 		all[2].SetOp(plan.OpRefuse, "conflict")
 		settings.Exchanges = []handover.Exchange{
-			{Giver: all[1].Ref, Taker: all[0]},
-			{Giver: all[3].Ref, Taker: all[0]},
-			{Giver: all[2].Ref, Taker: all[1]},
+			{CurrentHolder: all[1].Ref, NextHolder: all[0]},
+			{CurrentHolder: all[3].Ref, NextHolder: all[0]},
+			{CurrentHolder: all[2].Ref, NextHolder: all[1]},
 		}
 	}
 	s.run(t)
@@ -52,21 +52,21 @@ func TestRefusalHoldsAWholeChainOfExchanges(t *testing.T) {
 	}
 }
 
-func TestPlanNamesTheSecretOfAGiverWithoutPermissionForPods(t *testing.T) {
+func TestPlanNamesTheSecretOfACurrentHolderWithoutPermissionForPods(t *testing.T) {
 	const secret = `---
 {apiVersion: v1, kind: Secret, metadata: {name: tls, namespace: x, ownerReferences: [{apiVersion: v1, kind: Service, name: a, uid: a}]}}`
-	var giver *plan.Object
+	var currentHolder *plan.Object
 	scenario{
 		before:    newObject("v1", "Service", "a", "spec: {ports: [{port: 1}]}"),
 		after:     newObject("v1", "Service", "b", "spec: {ports: [{port: 1}]}"),
 		others:    secret,
 		forbidden: "Pod",
 		adjust: func(p *plan.Plan, settings *handover.Planner) {
-			giver = p.Objects[1]
-			giver.UID = "a"
-			settings.Exchanges = []handover.Exchange{{Giver: giver.Ref, Taker: p.Objects[0], Value: "the port"}}
+			currentHolder = p.Objects[1]
+			currentHolder.UID = "a"
+			settings.Exchanges = []handover.Exchange{{CurrentHolder: currentHolder.Ref, NextHolder: p.Objects[0], Value: "the port"}}
 		},
 	}.run(t)
-	assert.True(t, giver.Handover.StopsFirst())
-	assert.Contains(t, giver.Findings.Messages(), "deleting it also deletes Secret x/tls")
+	assert.True(t, currentHolder.Handover.StopsFirst())
+	assert.Contains(t, currentHolder.Findings.Messages(), "deleting it also deletes Secret x/tls")
 }

@@ -29,7 +29,8 @@ type Planner struct {
 	Unselected sets.Set[object.Ref]
 	// OtherRoutes are live Ingresses and routes outside the run.
 	OtherRoutes []*unstructured.Unstructured
-	// The server refuses the takers of Exchanges. Those of PossibleExchanges may report the collision after their write.
+	// The server refuses the next holders of Exchanges. Those of PossibleExchanges may report the collision after their
+	// write.
 	Exchanges, PossibleExchanges []Exchange
 	// ExplainUnprunable returns why the run can't prune a workload that has left the files of its project. It
 	// returns "" for a workload outside the project, and may be nil.
@@ -67,7 +68,7 @@ type search struct {
 	routes   func() (before, after *view.Routes)
 }
 
-// Plan sets the handovers of a plan's objects, and refuses the objects whose rival or giver stays.
+// Plan sets the handovers of a plan's objects, and refuses the objects whose rival or current holder stays.
 func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
 	for _, d := range p.Staying {
 		current.Lingering = append(current.Lingering, &plan.Object{Ref: d.Ref, Live: d.Live})

@@ -19,47 +19,47 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// checkLoss keeps a deleted giver from going first if its restoration couldn't undo the deletion.
+// checkLoss keeps a deleted current holder from going first if its restoration couldn't undo the deletion.
 func (s *search) checkLoss(ctx context.Context, x Exchange) error {
-	giver := s.findGiver(x)
-	if !s.isDeleted(giver) {
+	currentHolder := s.findCurrentHolder(x)
+	if !s.isDeleted(currentHolder) {
 		return nil
 	}
-	loss, err := s.describeLoss(ctx, giver)
+	loss, err := s.describeLoss(ctx, currentHolder)
 	switch {
 	case cluster.IsFailedRead(err):
-		return fmt.Errorf("find the objects that %s owns: %w", giver.Ref.Brief(), err)
-	case err != nil && !kinds.IsBuiltIn(giver.Ref.Group): // the other kinds rarely own such objects
+		return fmt.Errorf("find the objects that %s owns: %w", currentHolder.Ref.Brief(), err)
+	case err != nil && !kinds.IsBuiltIn(currentHolder.Ref.Group): // the other kinds rarely own such objects
 		loss = "its deletion may also delete Secrets or Pods, which can't be listed"
 	}
 	if loss != "" {
-		giver.Handover.Loss = loss
-		giver.Handover.Claimants = append(giver.Handover.Claimants, x.Taker)
+		currentHolder.Handover.Loss = loss
+		currentHolder.Handover.Claimants = append(currentHolder.Handover.Claimants, x.NextHolder)
 	}
 	return nil
 }
 
-// describeLoss returns "" if the deletion of a giver loses no data, Pod or count of replicas, and no Secret of an
-// operator's object. A Service or an Ingress can't pass its Secrets on, so the plan only names them.
-func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, error) {
+// describeLoss returns "" if the deletion of a current holder loses no data, Pod or count of replicas, and no Secret
+// of an operator's object. A Service or an Ingress can't pass its Secrets on, so the plan only names them.
+func (s *search) describeLoss(ctx context.Context, currentHolder *plan.Object) (string, error) {
 	switch {
-	case len(giver.ListLostClaims()) > 0:
-		return describeLostClaims(giver), nil
-	case links.ScalesAtDeletion(giver.Ref, giver.Live):
+	case len(currentHolder.ListLostClaims()) > 0:
+		return describeLostClaims(currentHolder), nil
+	case links.ScalesAtDeletion(currentHolder.Ref, currentHolder.Live):
 		return "its deletion would reset the replicas of its target", nil
-	case giver.Strategy.Propagation == metav1.DeletePropagationOrphan, giver.Ref.Namespace == "":
+	case currentHolder.Strategy.Propagation == metav1.DeletePropagationOrphan, currentHolder.Ref.Namespace == "":
 		return "", nil
 	}
-	owned, listErr := s.listOwnedSecretsAndPods(ctx, giver)
+	owned, listErr := s.listOwnedSecretsAndPods(ctx, currentHolder)
 	for _, ref := range owned {
-		if ref.GroupKind() == kinds.Pod || !kinds.IsBuiltIn(giver.Ref.Group) {
+		if ref.GroupKind() == kinds.Pod || !kinds.IsBuiltIn(currentHolder.Ref.Group) {
 			return "its deletion would also delete " + ref.Brief(), nil
 		}
 	}
-	unnamed := slice.Reject(owned, sets.New(giver.Owned...).Has)
+	unnamed := slice.Reject(owned, sets.New(currentHolder.Owned...).Has)
 	if len(unnamed) > 0 {
-		giver.Owned = append(giver.Owned, unnamed...)
-		giver.AddFinding(plan.Note(plan.TypeDeletion, "deleting it also deletes %s", wording.List(unnamed, maxNames)))
+		currentHolder.Owned = append(currentHolder.Owned, unnamed...)
+		currentHolder.AddFinding(plan.Note(plan.TypeDeletion, "deleting it also deletes %s", wording.List(unnamed, maxNames)))
 	}
 	return "", listErr
 }
@@ -68,13 +68,13 @@ func describeLostClaims(o *plan.Object) string {
 	return "its deletion would also delete the PVC " + wording.List(o.NameLostClaims(), maxNames)
 }
 
-// listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a giver. After an error,
-// it returns the objects that it has found so far.
-func (s *search) listOwnedSecretsAndPods(ctx context.Context, giver *plan.Object) (owned []object.Ref, _ error) {
+// listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a current holder. After
+// an error, it returns the objects that it has found so far.
+func (s *search) listOwnedSecretsAndPods(ctx context.Context, currentHolder *plan.Object) (owned []object.Ref, _ error) {
 	roots := view.NewRoots()
-	roots.Add(giver.Ref, giver.UID, giver)
+	roots.Add(currentHolder.Ref, currentHolder.UID, currentHolder)
 	for _, kind := range []schema.GroupKind{kinds.Secret, kinds.Pod} {
-		candidates, err := s.Pods.ListMetadata(ctx, kind, giver.Ref.Namespace)
+		candidates, err := s.Pods.ListMetadata(ctx, kind, currentHolder.Ref.Namespace)
 		if err != nil {
 			return owned, err
 		}

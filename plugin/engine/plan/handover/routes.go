@@ -53,7 +53,7 @@ func (s *search) findRouteMoves(ctx context.Context, o *plan.Object) (moves []mo
 		}
 		heirs := after.FindServers(r)
 		for _, heir := range heirs {
-			if heir.Owner != o.Ref && len(before.FindOwn(heir)) == 0 && !o.Handover.IsGiver {
+			if heir.Owner != o.Ref && len(before.FindOwn(heir)) == 0 && !o.Handover.IsCurrentHolder {
 				addWait(o, plan.Wait{For: heir.Owner, Until: plan.UntilWritten, Purpose: plan.ForAddress})
 			}
 		}

@@ -12,7 +12,7 @@ import (
 // the user's rules, and the sort reports it. Rules with ignoreIfCyclical follow by descending
 // weight, unless they create a cycle. The default rules come last.
 func addChangeOrder(g *Graph, order rules.ChangeOrder) {
-	a := changeAdder{graph: g, members: order.Members, gates: map[gate]int{}, insiders: map[insider]int{}}
+	a := changeAdder{graph: g, members: order.Members, gates: map[gate]int{}, insiders: map[ownGroupRelation]int{}}
 	var optional, defaults []rules.Relation
 	aside := g.takePreferred(order.Relations)
 	for _, r := range order.Relations {
@@ -86,7 +86,7 @@ type changeAdder struct {
 	members map[rules.ChangeGroup][]int
 	gates   map[gate]int
 	// insiders counts the relations of objects to their own group.
-	insiders map[insider]int
+	insiders map[ownGroupRelation]int
 	// undo lists the edges that the current weight has added.
 	undo []addedEdge
 }
@@ -129,7 +129,7 @@ func (a *changeAdder) add(r rules.Relation) {
 // addInside relates an object to the other members of its group. Two objects that must both come
 // last already form a cycle, so large groups get no further edges.
 func (a *changeAdder) addInside(r rules.Relation, members []int) {
-	key := insider{gate: gateKey(r), weight: r.Weight}
+	key := ownGroupRelation{gate: gateKey(r), weight: r.Weight}
 	a.insiders[key]++
 	if a.insiders[key] > 2 && len(members) > maxTrials/10 {
 		return
@@ -139,8 +139,8 @@ func (a *changeAdder) addInside(r rules.Relation, members []int) {
 	}
 }
 
-// insider identifies relations of objects to their own group.
-type insider struct {
+// ownGroupRelation identifies relations of objects to their own group.
+type ownGroupRelation struct {
 	gate
 	weight int
 }

@@ -67,7 +67,7 @@ func findDrainTime(o *Object) time.Duration {
 	return 0
 }
 
-// listRivals returns the nodes of the workloads that stop first, and of the givers of exclusive values.
+// listRivals returns the nodes of the workloads that stop first, and of the current holders of exclusive values.
 func (g *Graph) listRivals() (nodes []int) {
 	for i, o := range g.objects {
 		if o.Handover.StopsFirst() {
@@ -113,7 +113,7 @@ func (g *Graph) stopRivalsLate() {
 	}
 }
 
-// listAllSuccessors also returns the successors of successors, since a taker may be a giver too.
+// listAllSuccessors also returns the successors of successors, since a next holder may be a current holder too.
 func listAllSuccessors(h plan.Handover) []*plan.Object {
 	all := slices.Clone(h.Successors)
 	for _, successor := range h.Successors {

@@ -25,7 +25,7 @@ func respectEnvironments(ctx context.Context, s *subject) error {
 	}
 	claims, err := s.planner.Claims(ctx, s.Ref)
 	if apierrors.IsForbidden(err) {
-		s.noteUnchecked("whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + s.record.Home.String())
+		s.noteUnchecked("whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + s.record.RecordNamespace.String())
 		return nil
 	}
 	for _, claim := range claims {

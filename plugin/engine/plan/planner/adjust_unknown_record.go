@@ -17,7 +17,7 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 	hasLabels := label != "" && s.label != ""
 	switch {
 	case !writesUnrecorded || !hasLabels || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
-	case s.record.Home != "" && !s.planner.AdoptApplied:
+	case s.record.RecordNamespace != "" && !s.planner.AdoptApplied:
 		advice := "use --adopt to take the object over in spite of that record and its lock"
 		if s.planner.NewMoveCommand != nil {
 			advice = fmt.Sprintf("let an administrator move that record with `%s`, or %s", s.planner.NewMoveCommand(s.Manifest), advice)

@@ -23,7 +23,7 @@ import (
 //   - holdBack: a change would break a link, because the other end is refused.
 //   - limitDeletions: there are more deletions than --max-prune allows.
 //   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the
-//     giver of an exclusive value stays.
+//     current holder of an exclusive value stays.
 func complete(ctx context.Context, d *draft) error {
 	if d.planner.Helm != nil {
 		return completeForHelm(ctx, d)

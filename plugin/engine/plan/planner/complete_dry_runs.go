@@ -18,7 +18,7 @@ import (
 
 // deferDryRuns lifts the refusals that the run itself may resolve.
 func deferDryRuns(ctx context.Context, d *draft) error {
-	if err := findGivers(ctx, d); err != nil {
+	if err := findCurrentHolders(ctx, d); err != nil {
 		return err
 	}
 	// An object only counts as a cause after its own refusal is lifted. So the waits have no cycle.
@@ -42,8 +42,8 @@ func deferDryRuns(ctx context.Context, d *draft) error {
 }
 
 func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []plan.Wait) {
-	if len(s.givers) > 0 {
-		return listWaitsForGivers(s)
+	if len(s.currentHolders) > 0 {
+		return listWaitsForCurrentHolders(s)
 	}
 	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
 	causes, err := refusal.FindCauses(ctx, d.plan.Objects, d.pods)

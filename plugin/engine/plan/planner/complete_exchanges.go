@@ -23,11 +23,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// In an exchange, a giver gives up an exclusive value such as a host, and a taker gets it. Until then the server refuses
-// the taker, or the taker reports the collision.
+// In an exchange, an exclusive value such as a host moves from its current holder to its next holder. While the current
+// holder has the value, the server refuses the next holder, or the next holder reports the collision.
 
-// giver is a live object that no longer has an exclusive value in the files.
-type giver struct {
+// currentHolder is a live object that no longer has an exclusive value in the files.
+type currentHolder struct {
 	ref   object.Ref
 	value links.Exclusive
 	// subject is nil if the object has left the files. removed is nil otherwise.
@@ -35,29 +35,29 @@ type giver struct {
 	removed *removedEntry
 }
 
-// findGivers finds the exchanges of a plan. It sends no request unless an exclusive value moves to a new object.
-func findGivers(ctx context.Context, d *draft) error {
-	index := indexGivers(d)
+// findCurrentHolders finds the exchanges of a plan. It sends no request unless an exclusive value moves to a new object.
+func findCurrentHolders(ctx context.Context, d *draft) error {
+	index := indexCurrentHolders(d)
 	if len(index) == 0 || !d.planner.HandsOver {
 		return nil
 	}
 	for _, s := range d.subjects {
-		if err := addRefusedTaker(ctx, d, s, index); err != nil {
+		if err := addRefusedNextHolder(ctx, d, s, index); err != nil {
 			return err
 		}
-		if len(s.givers) == 0 {
-			addAcceptedTaker(d, s, index)
+		if len(s.currentHolders) == 0 {
+			addAcceptedNextHolder(d, s, index)
 		}
 	}
 	return nil
 }
 
-// addRefusedTaker sets the givers of an object if the server refuses it because of them.
-func addRefusedTaker(ctx context.Context, d *draft, s *subject, index map[links.Exclusive][]giver) error {
+// addRefusedNextHolder sets the current holders of an object if the server refuses it because of them.
+func addRefusedNextHolder(ctx context.Context, d *draft, s *subject, index map[links.Exclusive][]currentHolder) error {
 	if s.Op != plan.OpCreate && s.refusalErr == nil {
 		return nil
 	}
-	candidates := listGivers(index, s)
+	candidates := listCurrentHolders(index, s)
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -65,15 +65,15 @@ func addRefusedTaker(ctx context.Context, d *draft, s *subject, index map[links.
 		return err
 	}
 	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
-	collides := func(g giver) bool { return refusal.IsCollisionWith(g.ref) }
+	collides := func(g currentHolder) bool { return refusal.IsCollisionWith(g.ref) }
 	if s.refusalErr == nil || !slices.ContainsFunc(candidates, collides) {
 		return nil
 	}
 	if err := validateNewService(ctx, s); err != nil {
 		return err
 	}
-	s.givers = candidates
-	for _, g := range s.givers {
+	s.currentHolders = candidates
+	for _, g := range s.currentHolders {
 		x, err := newExchange(ctx, d, g, s)
 		if err != nil {
 			return err
@@ -83,18 +83,19 @@ func addRefusedTaker(ctx context.Context, d *draft, s *subject, index map[links.
 	return nil
 }
 
-// addAcceptedTaker notes the collisions that an object may report during the run. An earlier run may have written it.
-func addAcceptedTaker(d *draft, s *subject, index map[links.Exclusive][]giver) {
+// addAcceptedNextHolder notes the collisions that an object may report during the run. An earlier run may have
+// written it.
+func addAcceptedNextHolder(d *draft, s *subject, index map[links.Exclusive][]currentHolder) {
 	for _, value := range slice.Filter(links.ListExclusives(s.Ref, s.Desired.Body), links.Exclusive.IsReported) {
 		for _, g := range index[value] {
-			d.possibleExchanges = append(d.possibleExchanges, handover.Exchange{Giver: g.ref, Taker: s.Object, Value: value.String()})
+			d.possibleExchanges = append(d.possibleExchanges, handover.Exchange{CurrentHolder: g.ref, NextHolder: s.Object, Value: value.String()})
 		}
 	}
 }
 
-// newExchange asks whether a deleted giver could be restored.
-func newExchange(ctx context.Context, d *draft, g giver, taker *subject) (x handover.Exchange, err error) {
-	x = handover.Exchange{Giver: g.ref, Taker: taker.Object, Value: g.value.String()}
+// newExchange asks whether a deleted current holder could be restored.
+func newExchange(ctx context.Context, d *draft, g currentHolder, nextHolder *subject) (x handover.Exchange, err error) {
+	x = handover.Exchange{CurrentHolder: g.ref, NextHolder: nextHolder.Object, Value: g.value.String()}
 	if g.removed == nil {
 		return x, nil
 	}
@@ -113,10 +114,10 @@ func newExchange(ctx context.Context, d *draft, g giver, taker *subject) (x hand
 	return x, err
 }
 
-// dryRunRestoration returns the message of a policy that would refuse to recreate a deleted giver, or "". The server
-// runs admission before it finds that the name exists. Other refusals prove nothing, since the live giver still has
-// its host, its ports and its share of a quota.
-func dryRunRestoration(ctx context.Context, d *draft, g giver, body map[string]any) (denial string, _ error) {
+// dryRunRestoration returns the message of a policy that would refuse to recreate a deleted current holder, or "".
+// The server runs admission before it finds that the name exists. Other refusals prove nothing, since the live
+// current holder still has its host, its ports and its share of a quota.
+func dryRunRestoration(ctx context.Context, d *draft, g currentHolder, body map[string]any) (denial string, _ error) {
 	body = object.StripServerFields(compare.WithoutStatus(body))
 	options := cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager}
 	_, err := d.planner.Cluster.Create(ctx, g.removed.mapping, body, options)
@@ -131,7 +132,7 @@ func dryRunRestoration(ctx context.Context, d *draft, g giver, body map[string]a
 	case isInterrupted(err):
 		return "", err
 	}
-	// The server's message may quote a secret value of the giver.
+	// The server's message may quote a secret value of the current holder.
 	return "", fmt.Errorf("check whether %s can be restored: its dry run failed. Try again, or use -v 6 to see the requests", g.ref)
 }
 
@@ -146,7 +147,7 @@ func validateNewService(ctx context.Context, s *subject) error {
 		return err
 	}
 	isInvalid := apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err)
-	if isInvalid && !strings.Contains(err.Error(), "already allocated") { // the giver may have its address too
+	if isInvalid && !strings.Contains(err.Error(), "already allocated") { // the current holder may have its address too
 		s.Fail(newCreateError(s, err))
 		s.refusalErr = nil
 	}
@@ -169,9 +170,9 @@ func removeNodePorts(service map[string]any) map[string]any {
 	return service
 }
 
-func indexGivers(d *draft) map[links.Exclusive][]giver {
-	index := map[links.Exclusive][]giver{}
-	add := func(g giver, desired map[string]any) {
+func indexCurrentHolders(d *draft) map[links.Exclusive][]currentHolder {
+	index := map[links.Exclusive][]currentHolder{}
+	add := func(g currentHolder, desired map[string]any) {
 		if d.live[g.ref] == nil {
 			return
 		}
@@ -183,36 +184,36 @@ func indexGivers(d *draft) map[links.Exclusive][]giver {
 	for _, s := range d.subjects {
 		switch {
 		case s.Op.Writes():
-			add(giver{ref: s.Ref, subject: s}, s.PredictResult())
+			add(currentHolder{ref: s.Ref, subject: s}, s.PredictResult())
 		case s.Op != plan.OpNone:
-			add(giver{ref: s.Ref, subject: s}, s.Desired.Body)
+			add(currentHolder{ref: s.Ref, subject: s}, s.Desired.Body)
 		}
 	}
 	for _, e := range d.removed {
 		if e.movedTo == "" {
-			add(giver{ref: e.ref, removed: e}, nil)
+			add(currentHolder{ref: e.ref, removed: e}, nil)
 		}
 	}
 	return index
 }
 
-// listGivers returns each object once that gives up a value which the taker gets.
-func listGivers(index map[links.Exclusive][]giver, taker *subject) (givers []giver) {
-	seen := sets.New(taker.Ref)
-	for _, value := range links.ListAddedExclusives(taker.Ref, taker.Live, taker.Desired.Body) {
+// listCurrentHolders returns each object once that gives up a value which the next holder gets.
+func listCurrentHolders(index map[links.Exclusive][]currentHolder, nextHolder *subject) (currentHolders []currentHolder) {
+	seen := sets.New(nextHolder.Ref)
+	for _, value := range links.ListAddedExclusives(nextHolder.Ref, nextHolder.Live, nextHolder.Desired.Body) {
 		for _, g := range index[value] {
 			if !seen.Has(g.ref) {
 				seen.Insert(g.ref)
-				givers = append(givers, g)
+				currentHolders = append(currentHolders, g)
 			}
 		}
 	}
-	return givers
+	return currentHolders
 }
 
-// listWaitsForGivers returns nothing while the server refuses a giver too.
-func listWaitsForGivers(taker *subject) (waits []plan.Wait) {
-	for _, g := range taker.givers {
+// listWaitsForCurrentHolders returns nothing while the server refuses a current holder too.
+func listWaitsForCurrentHolders(nextHolder *subject) (waits []plan.Wait) {
+	for _, g := range nextHolder.currentHolders {
 		wait := plan.Wait{For: g.ref, Until: plan.UntilWritten, Purpose: plan.ForExclusive}
 		switch {
 		case g.subject == nil:

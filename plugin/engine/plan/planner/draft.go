@@ -89,9 +89,9 @@ type subject struct {
 	served *cluster.Mapping
 	// unplanned is the object before its planning. It is only set for a new or refused object.
 	unplanned *plan.Object
-	// refusalErr is the server's refusal of the dry run. givers have the exclusive values that cause it.
-	refusalErr error
-	givers     []giver
+	// refusalErr is the server's refusal of the dry run. current holders have the exclusive values that cause it.
+	refusalErr     error
+	currentHolders []currentHolder
 	// whyDeferred is set if a dry run says nothing before the run has written other objects.
 	whyDeferred string
 	// comparison is set while an existing object is planned.
@@ -144,7 +144,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 	run := &planContext{
 		labels:      map[string]bool{},
 		definitions: findDefinedKinds(inputs),
-		releases:    takeover.Releases{Homes: p.HelmHomes},
+		releases:    takeover.Releases{StorageNamespaces: p.HelmNamespaces},
 		ownReleases: map[helm.Key]bool{},
 		workloads:   indexWorkloads(inputs),
 		pruned:      findPruned(p, d.removed),

@@ -13,10 +13,10 @@ func explain(c *comparison) *plan.Explanation {
 	out := &plan.Explanation{Basis: c.basis, Files: c.files, Applied: c.last}
 	differing := judgeAll(c)
 	index := indexJudged(differing)
-	var all []judged
+	var all []judgedFinding
 	for _, f := range compare.All(c.desired, c.applied, c.live, c.schema, c.custom, c.excluded) {
 		if !index.Covers(f.Path) {
-			all = append(all, judged{Finding: f, verdict: plan.VerdictSame})
+			all = append(all, judgedFinding{Finding: f, verdict: plan.VerdictSame})
 		}
 	}
 	all = append(all, differing...)
@@ -32,7 +32,7 @@ func explain(c *comparison) *plan.Explanation {
 	return out
 }
 
-func indexJudged(list []judged) *compare.Index {
+func indexJudged(list []judgedFinding) *compare.Index {
 	index := compare.NewIndex(nil)
 	for _, j := range list {
 		index.Add(j.Finding)
@@ -41,14 +41,14 @@ func indexJudged(list []judged) *compare.Index {
 }
 
 // newDifference converts a judged path to a Difference with the reason for its verdict.
-func (c *comparison) newDifference(j judged) plan.Difference {
+func (c *comparison) newDifference(j judgedFinding) plan.Difference {
 	d := newDifference(j.Finding, j.verdict, c.ownership)
 	d.Because = because(j, c)
 	return d
 }
 
 // because returns the reason for a verdict.
-func because(j judged, c *comparison) string {
+func because(j judgedFinding, c *comparison) string {
 	by := c.decidedBy(j.Path)
 	if by != "" {
 		return by
@@ -87,7 +87,7 @@ func because(j judged, c *comparison) string {
 	}
 }
 
-func explainChange(j judged, c *comparison) string {
+func explainChange(j judgedFinding, c *comparison) string {
 	switch {
 	case !j.Live.OK:
 		return "the field is in the files, but missing from the live object"

@@ -108,8 +108,8 @@ func (c *comparison) decidedBy(p fieldpath.Path) string {
 
 // judgeRuledPaths judges the paths of the files that rules exclude from the comparison, so
 // that they can be explained too.
-func (c *comparison) judgeRuledPaths(explained *compare.Index) []judged {
-	var out []judged
+func (c *comparison) judgeRuledPaths(explained *compare.Index) []judgedFinding {
+	var out []judgedFinding
 	for _, p := range slices.Concat(c.left, c.byRules.Removed) {
 		f := compare.Finding{
 			Path:    p,
@@ -118,7 +118,7 @@ func (c *comparison) judgeRuledPaths(explained *compare.Index) []judged {
 			Live:    c.finder.Lookup(c.live, p),
 		}
 		if f.Desired.OK && !explained.Touches(p) {
-			out = append(out, judged{Finding: f, verdict: c.judgeRuled(f)})
+			out = append(out, judgedFinding{Finding: f, verdict: c.judgeRuled(f)})
 		}
 	}
 	return out

@@ -65,8 +65,8 @@ func newCreateError(s *subject, err error) error {
 		e.Lines = []string{locate(s.Object, nil, quoteServer(s, apierror.Message(err)))}
 	}
 	advice := apierror.Advice(err, s.Send)
-	isReleaseHome := s.planner.Helm != nil && s.planner.Helm.Release.Namespace == s.Ref.Namespace
-	if isReleaseHome && apierror.IsNamespaceMissing(err) { // Helm can't install a release's namespace from its chart
+	isReleaseNamespace := s.planner.Helm != nil && s.planner.Helm.Release.Namespace == s.Ref.Namespace
+	if isReleaseNamespace && apierror.IsNamespaceMissing(err) { // Helm can't install a release's namespace from its chart
 		advice = ": check its name, or use --create-namespace"
 	}
 	e.Lines[len(e.Lines)-1] += advice

@@ -13,7 +13,7 @@ import (
 
 // judgeForHelm turns the verdicts of an apply into those of Helm. Only a changed value counts, and the server
 // names the conflicts.
-func judgeForHelm(c *comparison, list []judged) []judged {
+func judgeForHelm(c *comparison, list []judgedFinding) []judgedFinding {
 	if c.result == nil {
 		for i, j := range list {
 			list[i].verdict = guessHelmVerdict(c, j)
@@ -36,7 +36,7 @@ func judgeForHelm(c *comparison, list []judged) []judged {
 }
 
 // markConflicts also adds the fields that the server only finds spelled differently.
-func markConflicts(c *comparison, list []judged) []judged {
+func markConflicts(c *comparison, list []judgedFinding) []judgedFinding {
 	refused := selectPaths(c.ownership.Theirs(), func(p fieldpath.Path) bool { return slices.Contains(c.conflicts, p.String()) })
 	for p := range refused.All() {
 		conflict := compare.Finding{Path: p.Copy(), Desired: c.finder.Lookup(c.desired, p), Live: c.finder.Lookup(c.live, p)}
@@ -49,14 +49,14 @@ func markConflicts(c *comparison, list []judged) []judged {
 			}
 		}
 		if !isShown {
-			list = append(list, judged{Finding: conflict, verdict: plan.VerdictConflict, asked: true})
+			list = append(list, judgedFinding{Finding: conflict, verdict: plan.VerdictConflict, asked: true})
 		}
 	}
 	return list
 }
 
 // guessHelmVerdict judges a field without the answer of a dry run.
-func guessHelmVerdict(c *comparison, j judged) plan.FieldVerdict {
+func guessHelmVerdict(c *comparison, j judgedFinding) plan.FieldVerdict {
 	isServerSide := c.policy.Helm.IsServerSide
 	switch {
 	case j.verdict == plan.VerdictDrift && isBlank(j.Desired.V) && len(c.ownership.Others(j.Finding)) == 0:

@@ -54,7 +54,7 @@ func retryWithoutObstacles(ctx context.Context, s *subject, refusalErr error) (m
 	c := s.comparison
 	before := s.Patch
 	body := newUpdate(s).Merge()
-	at := blame{body: body, causes: apierror.Causes(refusalErr)}
+	at := causeMatcher{body: body, causes: apierror.Causes(refusalErr)}
 	for _, find := range []func() []obstacle{
 		func() []obstacle { return findLeftoverDefaults(c, body, s.Send, previewAsNew(ctx, s), at) },
 		func() []obstacle { return findDisplacedElements(c, body, at) },
@@ -103,7 +103,7 @@ func previewAsNew(ctx context.Context, s *subject) map[string]any {
 
 // findLeftoverDefaults finds the fields that a new object would not have, in mappings where
 // the change sets or removes another key. Elements of lists and metadata are never defaults.
-func findLeftoverDefaults(c *comparison, body, send, asNew map[string]any, at blame) []obstacle {
+func findLeftoverDefaults(c *comparison, body, send, asNew map[string]any, at causeMatcher) []obstacle {
 	if asNew == nil {
 		return nil
 	}
@@ -145,7 +145,7 @@ func findChangedMappings(c *comparison, body map[string]any) []fieldpath.Path {
 // findDisplacedElements finds list elements that replaced an applied element. For example, a Service
 // port changed from 80 to 81 is a new element, and the server refuses two unnamed ports. It also
 // finds applied elements that were removed from the files and that another manager now owns.
-func findDisplacedElements(c *comparison, body map[string]any, at blame) []obstacle {
+func findDisplacedElements(c *comparison, body map[string]any, at causeMatcher) []obstacle {
 	var out []obstacle
 	eachKeyedList(c.schema, body, nil, func(list fieldpath.Path, elements []fieldpath.Path) {
 		if !at.names(list) {
@@ -206,15 +206,15 @@ func elementPaths(s *openapi.Schema, list []any, at fieldpath.Path) []fieldpath.
 	return out
 }
 
-// blame matches the causes of a refusal to the parts of a body.
-type blame struct {
+// causeMatcher matches the causes of a refusal to the parts of a body.
+type causeMatcher struct {
 	body   map[string]any
 	causes []metav1.StatusCause
 }
 
 // names reports whether a cause names a map or list, a direct child or a parent. A refusal
 // without causes matches every path.
-func (b blame) names(p fieldpath.Path) bool {
+func (b causeMatcher) names(p fieldpath.Path) bool {
 	at := serverPath(b.body, p)
 	around := func(field string) bool {
 		return at == field || strings.HasPrefix(at, field+".") || strings.HasPrefix(at, field+"[")

@@ -23,7 +23,7 @@ const maxSparedFields = 16
 
 // findDisplacingFields finds the fields of other managers that may contradict a restored or changed
 // value. They are in a mapping around that value which the server's refusal names.
-func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []obstacle) {
+func findDisplacingFields(c *comparison, body map[string]any, at causeMatcher) (out []obstacle) {
 	add := func(p fieldpath.Path, v plan.FieldVerdict) {
 		if !slices.ContainsFunc(out, func(o obstacle) bool { return fields.AreRelated(o.path, p) }) {
 			out = append(out, obstacle{path: p, verdict: v, because: becauseDisplacing})

@@ -10,7 +10,7 @@ import (
 )
 
 // overruleOwners turns a conflict into a plain change if no other owner has a value to defend.
-func overruleOwners(c *comparison, list []judged) {
+func overruleOwners(c *comparison, list []judgedFinding) {
 	var edits *compare.Index
 	for i, j := range list {
 		if j.verdict != plan.VerdictConflict {

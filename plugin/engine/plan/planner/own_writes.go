@@ -13,7 +13,7 @@ import (
 const maxClockSkew = 2 * time.Second
 
 // excuseOwnWrites turns drift into a plain change if it comes from a run that didn't record its writes.
-func excuseOwnWrites(c *comparison, list []judged) {
+func excuseOwnWrites(c *comparison, list []judgedFinding) {
 	for i, j := range list {
 		if j.verdict == plan.VerdictDrift && c.isOwnWrite(j.Finding) {
 			list[i].verdict = plan.VerdictChange

@@ -56,8 +56,8 @@ type Planner struct {
 	Verdicts VerdictCache
 	// Claims finds other records that list an object. If it is nil, the check is skipped.
 	Claims Claims
-	// HelmHomes says where the last-applied objects of Helm's releases are stored.
-	HelmHomes storage.Homes
+	// HelmNamespaces says where the last-applied objects of Helm's releases are stored.
+	HelmNamespaces storage.Namespaces
 	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
 	Live map[object.Ref]*unstructured.Unstructured
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// judged is a finding with its verdict. asked is true for paths in the files or the last apply. If
+// judgedFinding is a finding with its verdict. asked is true for paths in the files or the last apply. If
 // one of these paths changes, it is true for all findings.
-type judged struct {
+type judgedFinding struct {
 	compare.Finding
 	verdict plan.FieldVerdict
 	asked   bool
@@ -19,7 +19,7 @@ type judged struct {
 }
 
 // judgeAll gives every finding a verdict.
-func judgeAll(c *comparison) []judged {
+func judgeAll(c *comparison) []judgedFinding {
 	out := judgeValues(c)
 	if c.policy.Helm != nil {
 		return judgeForHelm(c, out)
@@ -31,11 +31,11 @@ func judgeAll(c *comparison) []judged {
 
 // judgeValues judges the findings by their values and owners. A dry-run overrides the local
 // verdicts, and its additional changes get verdicts too.
-func judgeValues(c *comparison) []judged {
-	var out []judged
+func judgeValues(c *comparison) []judgedFinding {
+	var out []judgedFinding
 	if c.result == nil {
 		for _, f := range c.local.Findings {
-			out = append(out, judged{Finding: f, verdict: judge(f, c.ownership), asked: true})
+			out = append(out, judgedFinding{Finding: f, verdict: judge(f, c.ownership), asked: true})
 		}
 		return out
 	}
@@ -46,7 +46,7 @@ func judgeValues(c *comparison) []judged {
 	for _, f := range c.local.Findings {
 		v := confirm(judge(f, c.ownership), f, inServer)
 		changes = changes || v != plan.VerdictIneffective
-		out = append(out, judged{Finding: f, verdict: v, asked: true})
+		out = append(out, judgedFinding{Finding: f, verdict: v, asked: true})
 	}
 	for _, f := range server {
 		if inLocal.Overlaps(f) {
@@ -54,7 +54,7 @@ func judgeValues(c *comparison) []judged {
 		}
 		v := judgeServerChange(f, c)
 		changes = changes || v != plan.VerdictServer
-		out = append(out, judged{Finding: f, verdict: v, asked: v != plan.VerdictServer})
+		out = append(out, judgedFinding{Finding: f, verdict: v, asked: v != plan.VerdictServer})
 	}
 	for i := range out {
 		// Show the server's own changes only together with a requested change.

@@ -24,7 +24,7 @@ type Reader interface {
 // Releases reads the releases that objects belong to, each once. It is safe for
 // concurrent use.
 type Releases struct {
-	Homes storage.Homes
+	StorageNamespaces storage.Namespaces
 
 	mu   sync.Mutex
 	read map[helm.Key]*helmRelease
@@ -48,7 +48,7 @@ func (h *Releases) LastApplied(
 	}
 	r := h.release(key)
 	r.once.Do(func() {
-		stored, err := storage.Read(ctx, c, h.Homes.Locate(key))
+		stored, err := storage.Read(ctx, c, h.StorageNamespaces.Locate(key))
 		r.objects = stored.Objects
 		r.err = err
 	})

@@ -28,7 +28,7 @@ func (o *Observer) prepareLook(queries []wait.PodQuery) func() wait.Input {
 		l.counts[scope]++
 	}
 	return func() wait.Input {
-		return wait.Sights(cluster.Map(queries, func(query wait.PodQuery) wait.Sight {
+		return wait.Snapshots(cluster.Map(queries, func(query wait.PodQuery) wait.Snapshot {
 			sight := l.read(query, scopes[query.Planned])
 			sight.IsTemporary = cluster.IsFailedRead(sight.Err)
 			return sight
@@ -36,22 +36,22 @@ func (o *Observer) prepareLook(queries []wait.PodQuery) func() wait.Input {
 	}
 }
 
-func (l *look) read(query wait.PodQuery, scope scopeKey) wait.Sight {
+func (l *look) read(query wait.PodQuery, scope scopeKey) wait.Snapshot {
 	o := l.observer
 	readObject := cluster.ReadAhead(func() (*unstructured.Unstructured, error) { return l.readObject(query, scope) })
 	o.listPods(l.pods, query) // fills the reader's cache, which saves a round trip
 	live, err := readObject()
 	if o.IsMissing(o.ctx, query.Planned, err) {
-		return wait.Sight{IsMissing: true}
+		return wait.Snapshot{IsMissing: true}
 	}
 	if err != nil {
-		return wait.Sight{Err: err}
+		return wait.Snapshot{Err: err}
 	}
 	if live.GetUID() != query.Live.GetUID() {
-		return wait.Sight{IsMissing: true}
+		return wait.Snapshot{IsMissing: true}
 	}
 	query.Live = live
-	found := wait.Sight{Live: live, Pods: o.listPods(l.pods, query)}
+	found := wait.Snapshot{Live: live, Pods: o.listPods(l.pods, query)}
 	if found.Pods.IsUnknown || query.IsOperated {
 		found.Err = found.Pods.Err
 	}

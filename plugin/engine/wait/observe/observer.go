@@ -88,7 +88,7 @@ func (o *Observer) Send(in wait.Input) {
 	}
 }
 
-// Describe returns the masked reason why an object waits or is in doubt, or "".
+// Describe returns the masked reason why an object waits or is unstable, or "".
 func (o *Observer) Describe(id wait.ID) string {
 	reason, _ := o.waiter.Describe(id)
 	return reason
@@ -110,7 +110,7 @@ func (o *Observer) start(request wait.Request) {
 		for _, query := range r.Queries {
 			o.answer(func() wait.Input { return o.listPods(reader, query) })
 		}
-	case wait.Look:
+	case wait.ReadSnapshots:
 		o.answer(o.prepareLook(r.Queries))
 	case wait.WatchJobPods:
 		o.watchJobPods(r)

@@ -10,17 +10,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 )
 
-// Homes has the namespace that stores each release which isn't beside its objects. It may be nil.
-type Homes map[helm.Key]string
+// Namespaces has the namespace that stores each release which isn't beside its objects. It may be nil.
+type Namespaces map[helm.Key]string
 
 // Locate returns the key under which a release is stored.
-func (h Homes) Locate(release helm.Key) helm.Key {
+func (h Namespaces) Locate(release helm.Key) helm.Key {
 	return helm.Key{Name: release.Name, Namespace: cmp.Or(h[release], release.Namespace)}
 }
 
-// FindHome searches for the namespace that stores a release, and returns "" if it finds none. If the user may not
+// FindNamespace searches for the namespace that stores a release, and returns "" if it finds none. If the user may not
 // search all namespaces, it tries the likely one, which may be empty.
-func FindHome(ctx context.Context, c *cluster.Client, release helm.Key, likely string) (string, error) {
+func FindNamespace(ctx context.Context, c *cluster.Client, release helm.Key, likely string) (string, error) {
 	index, searchErr := ReadIndex(ctx, c, "", release.Name)
 	if apierrors.IsForbidden(searchErr) && len(index) == 0 && likely != "" {
 		index, searchErr = ReadIndex(ctx, c, likely, release.Name)

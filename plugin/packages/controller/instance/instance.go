@@ -30,7 +30,7 @@ type Options struct {
 	Masker mask.Masker
 	// Tracker outlives the loaded package. It may be nil.
 	Tracker *mask.Tracker
-	// ShowsSecrets unmasks the contents of Ran.ValueActs.
+	// ShowsSecrets unmasks the contents of HookResult.ValueActs.
 	ShowsSecrets bool
 }
 

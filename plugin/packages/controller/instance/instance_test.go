@@ -107,10 +107,10 @@ func load(t *testing.T, bundles *BundleCache, dir, name string) *Instance {
 	return i
 }
 
-func runHook(ctx context.Context, i *Instance, call hook.Pending, c Cluster, lines func(hook.Line)) (Ran, error) {
+func runHook(ctx context.Context, i *Instance, call hook.Pending, c Cluster, lines func(hook.Line)) (HookResult, error) {
 	reservation, err := i.Reserve(ctx, call)
 	if err != nil {
-		return Ran{}, err
+		return HookResult{}, err
 	}
 	defer reservation.Release()
 	return reservation.Run(ctx, c, lines)
@@ -236,7 +236,7 @@ func TestHooksChangeValues(t *testing.T) {
 		"hooks/nearly.sh": shell("schedule: [{name: s, crontab: '* * * * *', allowFailure: true, queue: side}]", "exit 3"),
 	}), "a")
 	c := &cluster{}
-	run := func(call hook.Pending) (Ran, error) { return runHook(t.Context(), i, call, c, nil) }
+	run := func(call hook.Pending) (HookResult, error) { return runHook(t.Context(), i, call, c, nil) }
 	_, err := i.Render(t.Context(), render.Request{})
 	require.ErrorContains(t, err, "not been accepted")
 	configure(t, i, nil)

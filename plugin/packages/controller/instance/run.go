@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// Ran is the result of running a hook.
-type Ran struct {
+// HookResult is the result of running a hook.
+type HookResult struct {
 	Result hook.Result
 	// Changed reports whether the hook changed the values.
 	Changed bool
@@ -31,7 +31,7 @@ type Ran struct {
 func (i *Instance) TimeLimit() time.Duration { return i.runner.TimeLimit() }
 
 // Run runs a hook and applies its effects. lines receives its output, and may be nil.
-func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line)) (Ran, error) {
+func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line)) (HookResult, error) {
 	i := r.instance
 	call := r.call
 	q := hook.Request{
@@ -44,7 +44,7 @@ func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line))
 		Output:   lines,
 	}
 	result, err := i.runner.Run(ctx, q)
-	ran := Ran{Result: result}
+	ran := HookResult{Result: result}
 	if err == nil {
 		ran.Changed, err = i.applyResult(ctx, r, result, c)
 	} else if operateErr := result.Operate(ctx, c); operateErr != nil {

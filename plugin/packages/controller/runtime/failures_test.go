@@ -21,7 +21,7 @@ import (
 )
 
 // waitFalse waits until a condition has a reason, and returns its message.
-func (w *world) waitFalse(d Desired, of status.Type, reason string) string {
+func (w *testbed) waitFalse(d Desired, of status.Type, reason string) string {
 	w.t.Helper()
 	w.waitFor(string(of)+" "+reason, func() bool { return w.condition(d, of).Reason == reason })
 	return w.condition(d, of).Message
@@ -31,7 +31,7 @@ func (w *world) waitFalse(d Desired, of status.Type, reason string) string {
 // applied, even after a restart, while hooks keep running. After maintenance, the objects
 // are restored.
 func TestMaintenanceAppliesTheLabelOnce(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -71,7 +71,7 @@ func TestMaintenanceAppliesTheLabelOnce(t *testing.T) {
 // TestReleasesWithoutAnApplicationAreUninstalled: this happens at the start. Releases of
 // others stay.
 func TestReleasesWithoutAnApplicationAreUninstalled(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	shop, stays := w.desired("shop", "v1.0.0"), w.desired("stays", "v1.0.0")
@@ -91,7 +91,7 @@ func TestReleasesWithoutAnApplicationAreUninstalled(t *testing.T) {
 
 // TestRemovalWithoutThePackage: the release is uninstalled, but orphans stay.
 func TestRemovalWithoutThePackage(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -109,7 +109,7 @@ func TestRemovalWithoutThePackage(t *testing.T) {
 
 // TestHookMetricsCauseOneWarning: one warning says that the metrics aren't served.
 func TestHookMetricsCauseOneWarning(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", `echo '{"name":"seen","action":"set","value":1}' > $METRICS_PATH`)})
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -124,7 +124,7 @@ func TestHookMetricsCauseOneWarning(t *testing.T) {
 // TestHungDownloadTimesOut: the download times out, is reported and retried. The
 // application can be removed meanwhile.
 func TestHungDownloadTimesOut(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.hang = 200 * time.Millisecond
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -136,7 +136,7 @@ func TestHungDownloadTimesOut(t *testing.T) {
 }
 
 func TestMissingInterpreterHasItsOwnReason(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v9.0.0", map[string]string{"hooks/peers": "#!/no/sh\n"})
 	w.start()
 	shop := w.desired("shop", "v9.0.0")
@@ -147,7 +147,7 @@ func TestMissingInterpreterHasItsOwnReason(t *testing.T) {
 // TestDeletionAfterRestart: a controller that never ran the application loads its package
 // for the removal, to run its hooks and delete its orphans.
 func TestDeletionAfterRestart(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -165,7 +165,7 @@ func TestDeletionAfterRestart(t *testing.T) {
 
 // TestStuckApplicationDoesNotDelayOthers: the stuck application can also be removed at once.
 func TestStuckApplicationDoesNotDelayOthers(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", "sleep 600")})
 	w.pack("v1.1.0", nil)
 	w.start()
@@ -183,7 +183,7 @@ func TestStuckApplicationDoesNotDelayOthers(t *testing.T) {
 }
 
 func TestTimeoutNamesPendingObjects(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.limit = 3 * time.Second
 	w.pack("v1.0.0", map[string]string{"templates/never.yaml": "apiVersion: batch/v1\nkind: Job\nmetadata: {name: d8a-{{ .Application.Instance.Name }}-never}\nspec:\n  template: {metadata: {annotations: {standin.tazuna.dev/run-for: 300s}}, spec: {restartPolicy: Never, containers: [{name: main, image: registry.example.com/main}]}}\n"})
 	w.start()
@@ -196,7 +196,7 @@ func TestTimeoutNamesPendingObjects(t *testing.T) {
 // TestDeletionResumesAfterHookFailure: the error names the step and the time of the next
 // attempt. Completed steps don't run again.
 func TestDeletionResumesAfterHookFailure(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	fixed := w.journal + ".fixed"
 	w.pack("v1.0.0", map[string]string{"hooks/gone.sh": w.shell("afterDelete", "afterDeleteHelm: 1", "[ -e "+fixed+" ] || { echo not yet >&2; exit 1; }")})
 	w.start()
@@ -222,7 +222,7 @@ func TestDeletionResumesAfterHookFailure(t *testing.T) {
 // TestRemovalSucceedsInTerminatingNamespace: hooks can't create objects in a namespace that is being
 // deleted. That must not block the removal of the application, and so of the namespace.
 func TestRemovalSucceedsInTerminatingNamespace(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	note := func(verb, name string) string {
 		return fmt.Sprintf(`echo '{"operation":"%s","object":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"d8a-shop-%s","namespace":"%s"}}}' > $KUBERNETES_PATCH_PATH`, verb, name, w.ns)
 	}
@@ -251,7 +251,7 @@ func TestRemovalSucceedsInTerminatingNamespace(t *testing.T) {
 // TestErrorsMaskSecretSettings: a password that a hook prints is masked in conditions,
 // queues and the log.
 func TestErrorsMaskSecretSettings(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", `grep -o '"token":"[^"]*"' $CONFIG_VALUES_PATH; cat $CONFIG_VALUES_PATH >&2; exit 1`)})
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -272,7 +272,7 @@ func TestErrorsMaskSecretSettings(t *testing.T) {
 
 // TestInvalidSettingsChangeNothing: valid settings fix the error.
 func TestInvalidSettingsChangeNothing(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
@@ -297,7 +297,7 @@ func TestInvalidSettingsChangeNothing(t *testing.T) {
 // TestHookWatchesKindInstalledLater: a hook that watches a missing kind doesn't block its package.
 // A warning names the kind until it exists.
 func TestHookWatchesKindInstalledLater(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	group := fmt.Sprintf("late-%x.example.com", rand.Uint32())
 	w.pack("v1.0.0", map[string]string{"hooks/late.sh": w.shell("late", "kubernetes: [{name: l, apiVersion: "+group+"/v1, kind: Late}]", "")})
 	w.start()
@@ -316,7 +316,7 @@ func TestHookWatchesKindInstalledLater(t *testing.T) {
 
 // TestTemplatesSeeNewKinds: templates see new kinds despite the discovery cache.
 func TestTemplatesSeeNewKinds(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	now := time.Now()
 	c := &LiveCluster{Client: w.client, Now: func() time.Time { return now }}
 	group := fmt.Sprintf("kinds-%x.example.com", rand.Uint32())
@@ -334,7 +334,7 @@ func TestTemplatesSeeNewKinds(t *testing.T) {
 }
 
 func TestSuspensionEndsTheWatchesOfHooks(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.start()
 	idle := w.watches()
@@ -354,7 +354,7 @@ func TestSuspensionEndsTheWatchesOfHooks(t *testing.T) {
 
 // TestEnableNeedsALoadedPackage: a task that runs too early fails and is retried.
 func TestEnableNeedsALoadedPackage(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.start()
 	a := newApp(w.desired("shop", "v1.0.0"))
 	for _, early := range []task{w.configure(a), w.enable(a), w.run(a), w.load(a, true)} {
@@ -367,7 +367,7 @@ func TestEnableNeedsALoadedPackage(t *testing.T) {
 // installed, changed, upgraded and removed. Afterwards each application has its desired
 // state, and nothing remains of the removed ones.
 func TestRandomRestartsConverge(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.1.0", nil)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -412,7 +412,7 @@ func TestRandomRestartsConverge(t *testing.T) {
 }
 
 // watches counts the watches for hooks and workloads.
-func (w *world) watches() int {
+func (w *testbed) watches() int {
 	hooks, ok := w.Hooks.(LiveHooks)
 	require.True(w.t, ok)
 	return hooks.Watches.Watches()

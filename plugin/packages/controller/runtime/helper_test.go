@@ -45,8 +45,8 @@ import (
 // patience limits how long a test waits for an expected change.
 const patience = 90 * time.Second
 
-// world is a controller with its own namespace and packages on disk.
-type world struct {
+// testbed is a controller with its own namespace and packages on disk.
+type testbed struct {
 	t       *testing.T
 	client  *cluster.Client
 	ns      string
@@ -75,7 +75,7 @@ type world struct {
 }
 
 // Bundle implements Bundles.
-func (w *world) Bundle(ctx context.Context, _ api.RegistrySpec, name, version string) (*source.Package, error) {
+func (w *testbed) Bundle(ctx context.Context, _ api.RegistrySpec, name, version string) (*source.Package, error) {
 	w.mu.Lock()
 	dir, ok := w.bundles[name+" "+version]
 	fails := w.fails
@@ -93,19 +93,19 @@ func (w *world) Bundle(ctx context.Context, _ api.RegistrySpec, name, version st
 }
 
 // Write stores the log.
-func (w *world) Write(line []byte) (int, error) {
+func (w *testbed) Write(line []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.logged.Write(line)
 }
 
-func (w *world) log() string {
+func (w *testbed) log() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.logged.String()
 }
 
-func newWorld(t *testing.T) *world {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
@@ -117,7 +117,7 @@ func newWorld(t *testing.T) *world {
 	flags.KubeConfig, flags.CacheDir = &file, &cache
 	client, err := cluster.Connect(cluster.Options{Getter: flags, FieldManager: "tazuna-packages", CacheDir: cache})
 	require.NoError(t, err)
-	w := &world{
+	w := &testbed{
 		t: t, client: client, ns: fmt.Sprintf("run-%x", rand.Uint32()), dir: t.TempDir(), bundles: map[string]string{},
 		journal: filepath.Join(t.TempDir(), "journal"), retry: queue.Retry{First: 300 * time.Millisecond, Max: time.Second},
 	}
@@ -138,7 +138,7 @@ func newWorld(t *testing.T) *world {
 
 // useNamespace replaces the namespace by one with a fixed name. It waits until that of an earlier
 // test is deleted.
-func (w *world) useNamespace(name string) {
+func (w *testbed) useNamespace(name string) {
 	w.t.Helper()
 	namespaces := w.mapping("v1", "Namespace")
 	require.NoError(w.t, w.client.Delete(w.t.Context(), namespaces, "", w.ns, cluster.DeleteOptions{}))
@@ -150,7 +150,7 @@ func (w *world) useNamespace(name string) {
 }
 
 // start starts a controller with the existing applications, and submits them.
-func (w *world) start(all ...Desired) {
+func (w *testbed) start(all ...Desired) {
 	w.t.Helper()
 	w.begin(all...)
 	for _, d := range all {
@@ -159,7 +159,7 @@ func (w *world) start(all ...Desired) {
 }
 
 // begin starts a controller with the list of existing applications.
-func (w *world) begin(all ...Desired) {
+func (w *testbed) begin(all ...Desired) {
 	w.t.Helper()
 	w.changed = map[string]int{}
 	w.store = status.NewStore(clock.RealClock{}, nil)
@@ -205,7 +205,7 @@ func (w *world) begin(all ...Desired) {
 }
 
 // modules sets the enabled modules.
-func (w *world) modules(names ...string) {
+func (w *testbed) modules(names ...string) {
 	f := ClusterInfo{Kubernetes: "v1.37.2", Platform: "v1.70.0", Bootstrapped: true, Modules: map[string]string{}}
 	for _, name := range names {
 		f.Modules[name] = "v1.2.0"
@@ -213,17 +213,17 @@ func (w *world) modules(names ...string) {
 	w.SetClusterInfo(f)
 }
 
-func (w *world) desired(name, version string) Desired {
+func (w *testbed) desired(name, version string) Desired {
 	return Desired{Namespace: w.ns, Name: name, Repository: "main", Package: "store", Version: version}
 }
 
-func (w *world) update(d Desired) {
+func (w *testbed) update(d Desired) {
 	w.t.Helper()
 	require.NoError(w.t, w.Update(d))
 }
 
 // waitFor waits for a change by the controller.
-func (w *world) waitFor(what string, is func() bool) {
+func (w *testbed) waitFor(what string, is func() bool) {
 	w.t.Helper()
 	for deadline := time.Now().Add(patience); !is(); {
 		if time.Now().After(deadline) {
@@ -234,13 +234,13 @@ func (w *world) waitFor(what string, is func() bool) {
 	}
 }
 
-func (w *world) condition(d Desired, of status.Type) status.Condition {
+func (w *testbed) condition(d Desired, of status.Type) status.Condition {
 	known, _ := w.store.Get(d.InstanceName())
 	return known.Get(of)
 }
 
 // ready waits until the desired version is applied and its workloads are running.
-func (w *world) ready(d Desired) status.Internal {
+func (w *testbed) ready(d Desired) status.Internal {
 	w.t.Helper()
 	w.waitFor(d.InstanceName()+" is applied", func() bool {
 		known, _ := w.store.Get(d.InstanceName())
@@ -252,7 +252,7 @@ func (w *world) ready(d Desired) status.Internal {
 }
 
 // waitRemoved waits until an application is removed.
-func (w *world) waitRemoved(d Desired) {
+func (w *testbed) waitRemoved(d Desired) {
 	w.t.Helper()
 	w.waitFor(d.InstanceName()+" is removed", func() bool {
 		done, err := w.Remove(d)
@@ -261,7 +261,7 @@ func (w *world) waitRemoved(d Desired) {
 	})
 }
 
-func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
+func (w *testbed) mapping(apiVersion, kind string) cluster.Mapping {
 	gv, err := schema.ParseGroupVersion(apiVersion)
 	require.NoError(w.t, err)
 	m, err := w.client.Mapping(context.Background(), schema.GroupKind{Group: gv.Group, Kind: kind}, gv.Version)
@@ -270,12 +270,12 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 }
 
 // create creates objects as another user.
-func (w *world) create(text string) {
+func (w *testbed) create(text string) {
 	w.t.Helper()
 	w.createAs("another-user", text)
 }
 
-func (w *world) createAs(manager, text string) {
+func (w *testbed) createAs(manager, text string) {
 	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(w.t, err)
@@ -291,7 +291,7 @@ func (w *world) createAs(manager, text string) {
 }
 
 // get returns an object, or nil if it doesn't exist.
-func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
+func (w *testbed) get(apiVersion, kind, name string) *unstructured.Unstructured {
 	w.t.Helper()
 	u, err := w.client.Get(w.t.Context(), w.mapping(apiVersion, kind), w.ns, name)
 	if apierrors.IsNotFound(err) {
@@ -302,7 +302,7 @@ func (w *world) get(apiVersion, kind, name string) *unstructured.Unstructured {
 }
 
 // data returns one key of a ConfigMap, or "".
-func (w *world) data(name, key string) string {
+func (w *testbed) data(name, key string) string {
 	w.t.Helper()
 	u := w.get("v1", "ConfigMap", name)
 	if u == nil {
@@ -313,7 +313,7 @@ func (w *world) data(name, key string) string {
 	return text
 }
 
-func (w *world) revision(d Desired) *release.Revision {
+func (w *testbed) revision(d Desired) *release.Revision {
 	w.t.Helper()
 	last, err := w.Releases.Latest(w.t.Context(), d.Namespace, d.Name)
 	require.NoError(w.t, err)
@@ -321,7 +321,7 @@ func (w *world) revision(d Desired) *release.Revision {
 }
 
 // hooksRan returns the names of the hooks that ran since the last call.
-func (w *world) hooksRan() string {
+func (w *testbed) hooksRan() string {
 	w.t.Helper()
 	data, err := os.ReadFile(w.journal)
 	if os.IsNotExist(err) {
@@ -334,7 +334,7 @@ func (w *world) hooksRan() string {
 }
 
 // shell returns a hook with a configuration and commands. It also records its name.
-func (w *world) shell(name, config, do string) string {
+func (w *testbed) shell(name, config, do string) string {
 	return "#!/bin/sh\nif [ \"$1\" = --config ]; then\ncat <<'END'\nconfigVersion: v1\n" + config + "\nEND\nexit 0\nfi\necho " + name + " >> " + w.journal + "\n" + do + "\n"
 }
 
@@ -387,7 +387,7 @@ data:
 
 // pack creates a version of the package "store". files replace its default files. An empty
 // file is left out.
-func (w *world) pack(version string, files map[string]string) {
+func (w *testbed) pack(version string, files map[string]string) {
 	w.t.Helper()
 	dir := w.t.TempDir()
 	all := map[string]string{

@@ -23,11 +23,11 @@ const watchPeers = `name: peers, apiVersion: v1, kind: ConfigMap, nameSelector: 
 
 // gate stops one run of a hook. The file has the same protocol as in slowCounter.
 type gate struct {
-	w    *world
+	w    *testbed
 	path string
 }
 
-func (w *world) newGate() gate { return gate{w, filepath.Join(w.t.TempDir(), "gate")} }
+func (w *testbed) newGate() gate { return gate{w, filepath.Join(w.t.TempDir(), "gate")} }
 
 func (g gate) script() string {
 	return fmt.Sprintf(`if mv %[1]s %[1]s.taken 2>/dev/null; then
@@ -48,7 +48,7 @@ func (g gate) waitForRun() {
 }
 
 // judge returns the state of an Application that was ready before.
-func (w *world) judge(d Desired) api.State {
+func (w *testbed) judge(d Desired) api.State {
 	known, _ := w.store.Get(d.InstanceName())
 	return status.Judge(known, status.Reported{
 		WantedVersion:  d.Version,
@@ -60,22 +60,22 @@ func (w *world) judge(d Desired) api.State {
 	}).Summary.State
 }
 
-func (w *world) waitJudged(d Desired, want api.State) {
+func (w *testbed) waitJudged(d Desired, want api.State) {
 	w.t.Helper()
 	w.waitFor("the application is "+string(want), func() bool { return w.judge(d) == want })
 }
 
-func (w *world) setPeers(count int) {
+func (w *testbed) setPeers(count int) {
 	w.create(fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: peers}, data: {count: "%d"}}`, count))
 }
 
-func (w *world) waitConfig(key, want string) {
+func (w *testbed) waitConfig(key, want string) {
 	w.t.Helper()
 	w.waitFor(key+" is "+want, func() bool { return w.data("d8a-shop-config", key) == want })
 }
 
 // install starts a controller, and waits for an application with these files.
-func (w *world) install(files map[string]string) Desired {
+func (w *testbed) install(files map[string]string) Desired {
 	w.t.Helper()
 	w.pack("v1.0.0", files)
 	shop := w.desired("shop", "v1.0.0")
@@ -86,7 +86,7 @@ func (w *world) install(files map[string]string) Desired {
 }
 
 func TestReadyWaitsForAfterHelmExceptAfterARestart(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	after := w.newGate()
 	shop := w.install(map[string]string{"hooks/after.sh": w.shell("after", "afterHelm: 1", after.script())})
 	after.shut()
@@ -104,7 +104,7 @@ func TestReadyWaitsForAfterHelmExceptAfterARestart(t *testing.T) {
 }
 
 func TestFailureLastsUntilItsEventIsHandled(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	shop := w.install(map[string]string{"hooks/check.sh": w.shell("check", "kubernetes: [{"+watchPeers+", queue: check}]",
 		`grep -q Synchronization $BINDING_CONTEXT_PATH || grep -q '"replicas":3' $VALUES_PATH`)})
 	w.setPeers(1)
@@ -127,7 +127,7 @@ func TestFailureLastsUntilItsEventIsHandled(t *testing.T) {
 }
 
 func TestFailedFilterNamesItsObjectUntilItIsDeleted(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	shop := w.install(map[string]string{"hooks/check.sh": w.shell("check", "kubernetes: [{"+watchPeers+" | tonumber}]", "")})
 	w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: peers}}`)
 	assert.Contains(t, w.waitFalse(shop, status.HooksProcessed, status.ReasonFilterFailed), w.ns+"/peers")
@@ -142,7 +142,7 @@ func TestFailedFilterNamesItsObjectUntilItIsDeleted(t *testing.T) {
 }
 
 func TestSynchronizationThatIsNotAwaitedOutlivesTheApply(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	slow := w.newGate()
 	slow.shut()
 	config := "kubernetes: [{" + watchPeers + ", queue: side, waitForSynchronization: false}]"
@@ -153,7 +153,7 @@ func TestSynchronizationThatIsNotAwaitedOutlivesTheApply(t *testing.T) {
 }
 
 func TestSlowScheduleHoldsNothingBackAndOverwritesNothing(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	slow := w.newGate()
 	config := `schedule: [{crontab: "0 0 1 1 *", includeSnapshotsFrom: [peers]}]` + "\nkubernetes: [{" + watchPeers + "}]"
 	w.setPeers(1)
@@ -180,7 +180,7 @@ func TestSlowScheduleHoldsNothingBackAndOverwritesNothing(t *testing.T) {
 	assert.Equal(t, "2", w.data("d8a-shop-config", "peers"))
 }
 
-func (w *world) triggerSchedule(d Desired, id string) {
+func (w *testbed) triggerSchedule(d Desired, id string) {
 	var a *app
 	w.set(func() { a = w.apps[d.InstanceName()] })
 	loaded := w.view(a).loaded

@@ -75,15 +75,15 @@ func (r *Runtime) runStage(ctx context.Context, a *app, stage binding.Type) erro
 }
 
 // runHook runs one hook, and stores the result in the states of its bindings.
-func (r *Runtime) runHook(ctx context.Context, a *app, run hookRun) (instance.Ran, error) {
+func (r *Runtime) runHook(ctx context.Context, a *app, run hookRun) (instance.HookResult, error) {
 	reservation, err := r.reserve(ctx, run)
 	if err != nil {
-		return instance.Ran{}, err
+		return instance.HookResult{}, err
 	}
 	defer reservation.Release()
 	v := r.view(a)
 	if v.monitor == nil || v.loaded != run.loaded {
-		return instance.Ran{}, nil // the hooks have been stopped
+		return instance.HookResult{}, nil // the hooks have been stopped
 	}
 	defer r.Drift.Pause(a.name)()
 	var state hookstate.Run
@@ -119,7 +119,7 @@ func (r *Runtime) reserve(ctx context.Context, run hookRun) (*instance.Reservati
 }
 
 // logRun writes the output of a run to the controller's log.
-func (r *Runtime) logRun(ctx context.Context, a *app, run hookRun, ran instance.Ran) {
+func (r *Runtime) logRun(ctx context.Context, a *app, run hookRun, ran instance.HookResult) {
 	log := r.Log.With("application", a.name, "hook", run.Hook.ID)
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
 		for line := range strings.Lines(out.text) {

@@ -30,7 +30,7 @@ func TestSlowRunDoesNotOverwriteTheValuesOfALaterEvent(t *testing.T) {
 		"beforeHelm":      "beforeHelm: 1\nkubernetes: [{" + watch + ", executeHookOnSynchronization: false}]",
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestbed(t)
 			gate := filepath.Join(t.TempDir(), "gate")
 			w.pack("v1.0.0", map[string]string{"hooks/peers.sh": w.shell("peers", config, "gate="+gate+"\n"+slowCounter)})
 			w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: peers}, data: {count: "1"}}`)
@@ -57,7 +57,7 @@ func TestSlowRunDoesNotOverwriteTheValuesOfALaterEvent(t *testing.T) {
 }
 
 // hasHandledEvent reports whether the queue of events has ended its first run, or waits for another run.
-func (w *world) hasHandledEvent(d Desired) bool {
+func (w *testbed) hasHandledEvent(d Desired) bool {
 	events, exists := w.Queues(d.InstanceName()).Queues[d.InstanceName()+"/main"]
 	if events.Length == 0 {
 		return exists
@@ -67,7 +67,7 @@ func (w *world) hasHandledEvent(d Desired) bool {
 }
 
 // isIdle reports whether all queues of an application are empty.
-func (w *world) isIdle(d Desired) bool {
+func (w *testbed) isIdle(d Desired) bool {
 	for _, q := range w.Queues(d.InstanceName()).Queues {
 		if q.Length > 0 {
 			return false

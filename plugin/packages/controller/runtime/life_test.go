@@ -18,7 +18,7 @@ import (
 // TestApplicationLifecycle covers installation, changed settings, a hook that changes
 // values, a missing object, an upgrade, suspension and resumption, a restart, and deletion.
 func TestApplicationLifecycle(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.1.0", map[string]string{"hooks/before.sh": "", "hooks/new.sh": w.shell("new", "beforeHelm: 1", "")})
 	w.start()
@@ -95,7 +95,7 @@ func TestApplicationLifecycle(t *testing.T) {
 
 // TestValuesOfAfterHelmHooksAreApplied: changed values are applied in the same run.
 func TestValuesOfAfterHelmHooksAreApplied(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{
 		"hooks/peers.sh": "",
 		"hooks/after.sh": w.shell("after", "afterHelm: 1", `echo '{"op":"add","path":"/internal/peers","value":5}' > $VALUES_JSON_PATCH_PATH`),
@@ -112,7 +112,7 @@ func TestValuesOfAfterHelmHooksAreApplied(t *testing.T) {
 // TestOrphansAreDeletedLast: objects that hooks create during a removal are deleted too. By
 // then, no hook runs that could recreate them.
 func TestOrphansAreDeletedLast(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{
 		"hooks/peers.sh": "",
 		"hooks/again.sh": w.shell("again", `kubernetes: [{name: state, apiVersion: v1, kind: ConfigMap, nameSelector: {matchNames: [d8a-shop-state]}, executeHookOnEvent: [Deleted], executeHookOnSynchronization: false}]`,
@@ -139,7 +139,7 @@ func TestOrphansAreDeletedLast(t *testing.T) {
 }
 
 // lose deletes an object as another user, and lets the monitor notice.
-func (w *world) lose(apiVersion, kind, name string) {
+func (w *testbed) lose(apiVersion, kind, name string) {
 	w.t.Helper()
 	u := w.get(apiVersion, kind, name)
 	require.NotNil(w.t, u)
@@ -150,7 +150,7 @@ func (w *world) lose(apiVersion, kind, name string) {
 }
 
 // suspendAndBack disables a required module and enables it again.
-func (w *world) suspendAndBack(shop Desired) {
+func (w *testbed) suspendAndBack(shop Desired) {
 	t := w.t
 	w.modules()
 	w.waitFor("suspension", func() bool {
@@ -172,7 +172,7 @@ func (w *world) suspendAndBack(shop Desired) {
 
 // restart expects that the package is loaded again and its onStartup hooks run, but nothing
 // is upgraded.
-func (w *world) restart(shop Desired) {
+func (w *testbed) restart(shop Desired) {
 	t := w.t
 	number := w.revision(shop).Number
 	w.stop()
@@ -184,7 +184,7 @@ func (w *world) restart(shop Desired) {
 }
 
 // delete removes the application and expects that nothing remains.
-func (w *world) delete(shop Desired) {
+func (w *testbed) delete(shop Desired) {
 	t := w.t
 	for range 3 { // repeated calls change nothing
 		_, err := w.Remove(shop)

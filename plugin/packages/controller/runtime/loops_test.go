@@ -16,7 +16,7 @@ import (
 
 // countRuns returns a command that sets another value in each run. A synchronization waits for the
 // beforeHelm hook, because earlier values need no further reconciliation.
-func (w *world) countRuns() string {
+func (w *testbed) countRuns() string {
 	return "journal=" + w.journal + `
 if grep -q Synchronization $BINDING_CONTEXT_PATH; then
   for i in $(seq 900); do [ $(grep -c before $journal) -lt $(grep -c peers $journal) ] || break; sleep 0.1; done
@@ -37,7 +37,7 @@ func TestLoopThroughTheValuesIsPausedAndReported(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newSignedWorld(t)
+			w := newSignedTestbed(t)
 			w.pack("v1.0.0", map[string]string{
 				"templates/all.yaml": c.templates,
 				"hooks/peers.sh":     w.shell("peers", "kubernetes: [{apiVersion: v1, "+c.watch+"}]", w.countRuns()),
@@ -55,7 +55,7 @@ func TestLoopThroughTheValuesIsPausedAndReported(t *testing.T) {
 }
 
 // newSelfTrigger returns a hook that raises the number in the object that it watches, up to 8.
-func (w *world) newSelfTrigger() string {
+func (w *testbed) newSelfTrigger() string {
 	const config = `kubernetes: [{apiVersion: v1, kind: ConfigMap, nameSelector: {matchNames: [d8a-shop-count]},
   jqFilter: .data.count, executeHookOnSynchronization: false}]`
 	return w.shell("count", config, `n=$(grep -o '"filterResult":"[0-9]*"' $BINDING_CONTEXT_PATH | tail -n 1 | tr -dc 0-9)
@@ -66,7 +66,7 @@ echo '{"operation":"MergePatch","kind":"cm","name":"count","mergePatch":{"data":
 const firstCount = `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-count}, data: {count: "0"}}`
 
 func TestHookThatTriggersItselfIsPausedWithoutItsQueue(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	shop := w.install(map[string]string{"hooks/count.sh": w.newSelfTrigger()})
 	w.create(firstCount)
 	assert.Contains(t, w.waitFalse(shop, status.ValuesSettled, status.ReasonValuesNotSettled), "d8a-shop-count")
@@ -76,7 +76,7 @@ func TestHookThatTriggersItselfIsPausedWithoutItsQueue(t *testing.T) {
 }
 
 func TestLongChainContinuesAfterItsPauses(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	shop := w.install(map[string]string{"hooks/count.sh": w.newSelfTrigger()})
 	w.create(firstCount)
 	w.waitFor("the chain has ended", func() bool { return w.data("d8a-shop-count", "count") == "8" })
@@ -85,7 +85,7 @@ func TestLongChainContinuesAfterItsPauses(t *testing.T) {
 
 // The hook and the apply both write the object that the user edits.
 func TestChangesFromOutsideAreNoLoop(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	const config = `kubernetes: [{apiVersion: v1, kind: ConfigMap, nameSelector: {matchNames: [d8a-shop-config]},
   jqFilter: .data.count, executeHookOnSynchronization: false, executeHookOnEvent: [Modified]}]`
 	const mark = `echo '{"operation":"MergePatch","kind":"cm","name":"config","mergePatch":{"data":{"seen":"yes"}}}' > $KUBERNETES_PATCH_PATH`

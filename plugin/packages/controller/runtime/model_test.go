@@ -43,7 +43,7 @@ metadata:
 
 // model changes an application at random, and knows what the cluster must have afterwards.
 type model struct {
-	*world
+	*testbed
 	random    *rand.Rand
 	shop      Desired
 	hasModule bool
@@ -210,7 +210,7 @@ func TestRandomChangesSettle(t *testing.T) {
 
 func newModel(t *testing.T, seed uint64) *model {
 	t.Helper()
-	m := &model{world: newWorld(t), random: rand.New(rand.NewPCG(seed, 0)), hasModule: true}
+	m := &model{testbed: newTestbed(t), random: rand.New(rand.NewPCG(seed, 0)), hasModule: true}
 	m.signs, m.retry = true, queue.Retry{First: 50 * time.Millisecond, Max: time.Second}
 	m.wrap = func(r Releases) Releases { return observedReleases{r, m} }
 	files := map[string]string{

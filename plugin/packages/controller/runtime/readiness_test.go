@@ -60,7 +60,7 @@ func build(t *testing.T, file string) string {
 // TestReadinessProgramSetsCondition: the program runs after an apply and on its schedule. "Not ready" is
 // a valid answer. It blocks nothing and causes no retries.
 func TestReadinessProgramSetsCondition(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	up := filepath.Join(t.TempDir(), "up")
 	w.pack("v1.0.0", map[string]string{"hooks/probe": build(t, up)})
 	w.pack("v1.1.0", nil)

@@ -48,15 +48,15 @@ func readTestdata(t *testing.T, name string) string {
 	return string(data)
 }
 
-// newSignedWorld returns a world whose controller signs revisions and doesn't retry by itself.
-func newSignedWorld(t *testing.T) *world {
+// newSignedTestbed returns a testbed whose controller signs revisions and doesn't retry by itself.
+func newSignedTestbed(t *testing.T) *testbed {
 	t.Helper()
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.signs, w.retry = true, queue.Retry{First: time.Hour, Max: time.Hour}
 	return w
 }
 
-func (w *world) waitState(d Desired, want ...lifecycle.State) {
+func (w *testbed) waitState(d Desired, want ...lifecycle.State) {
 	w.t.Helper()
 	w.waitFor(fmt.Sprint("the state is one of ", want), func() bool {
 		v, _ := w.find(d.InstanceName())
@@ -65,21 +65,21 @@ func (w *world) waitState(d Desired, want ...lifecycle.State) {
 }
 
 // restartWith restarts the controller with the status that an Application would have.
-func (w *world) restartWith(d *Desired) {
+func (w *testbed) restartWith(d *Desired) {
 	w.t.Helper()
 	w.stop()
 	w.copyStatus(d)
 	w.start(*d)
 }
 
-func (w *world) copyStatus(d *Desired) {
+func (w *testbed) copyStatus(d *Desired) {
 	if known, _ := w.store.Get(d.InstanceName()); known.Applied != nil {
 		d.Applied, d.AppliedVersion, d.Installed = known.Applied.Settings, known.Applied.Version, true
 	}
 }
 
 // waitRestored deletes a ConfigMap and waits until it exists again.
-func (w *world) waitRestored(name string) {
+func (w *testbed) waitRestored(name string) {
 	w.t.Helper()
 	w.lose("v1", "ConfigMap", name)
 	w.waitFor(name+" is restored", func() bool {
@@ -88,14 +88,14 @@ func (w *world) waitRestored(name string) {
 	})
 }
 
-func (w *world) checkDrift() {
+func (w *testbed) checkDrift() {
 	monitor, ok := w.Drift.(*drift.Monitor)
 	require.True(w.t, ok)
 	monitor.Check(w.t.Context())
 }
 
 func TestHookValuesWaitForTheRunningApply(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/migrate.yaml": gatedHook})
 	shop := w.desired("shop", "v1.0.0")
 	w.start(shop)
@@ -116,7 +116,7 @@ func TestHookValuesWaitForTheRunningApply(t *testing.T) {
 }
 
 func TestTemplatesSeeTheModeOfTheRelease(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/all.yaml": readTestdata(t, "modes.yaml"), "templates/gate.yaml": gatedHook})
 	shop := w.desired("shop", "v1.0.0")
 	w.start(shop)
@@ -131,7 +131,7 @@ func TestTemplatesSeeTheModeOfTheRelease(t *testing.T) {
 
 // TestReleaseOf50eb6b8KeepsItsData: that commit rendered every revision as the first installation.
 func TestReleaseOf50eb6b8KeepsItsData(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.useNamespace("written-by-50eb6b8")
 	w.createAs("tazuna-packages", readTestdata(t, "release-50eb6b8.yaml"))
 	w.pack("v1.0.0", map[string]string{"templates/all.yaml": readTestdata(t, "modes.yaml")})
@@ -143,7 +143,7 @@ func TestReleaseOf50eb6b8KeepsItsData(t *testing.T) {
 }
 
 // checkUpgradeOfModes upgrades an installation of testdata/modes.yaml, with restarts before and after.
-func (w *world) checkUpgradeOfModes(shop Desired, installed int) {
+func (w *testbed) checkUpgradeOfModes(shop Desired, installed int) {
 	t := w.t
 	data := func() (all []any) {
 		for _, o := range [][2]string{{"Secret", "login"}, {"Secret", "seed"}, {"PersistentVolumeClaim", "data"}} {
@@ -179,7 +179,7 @@ func (w *world) checkUpgradeOfModes(shop Desired, installed int) {
 }
 
 func TestChangesThatOnlyAHookOrAnUpgradeShowsAreApplied(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	hook := `{apiVersion: v1, kind: ConfigMap, metadata: {name: "d8a-shop-{{ randAlphaNum 8 | lower }}", annotations: {helm.sh/hook: pre-upgrade}}, data: {edition: {{ .Platform.deckhouseEdition }} } }`
 	w.pack("v1.0.0", map[string]string{"templates/all.yaml": hook})
 	w.pack("v1.1.0", map[string]string{"templates/all.yaml": hook, "templates/new.yaml": "{{ if .Release.IsUpgrade }}{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-migrated}}{{ end }}"})
@@ -196,7 +196,7 @@ func TestChangesThatOnlyAHookOrAnUpgradeShowsAreApplied(t *testing.T) {
 }
 
 func TestClaimIsKeptIfTheInstallationCannotBeRendered(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/claim.yaml": claimTemplate})
 	w.pack("v1.1.0", map[string]string{"templates/claim.yaml": `{{ if .Release.IsInstall }}{{ fail "upgrades only" }}{{ end }}`})
 	w.pack("v1.2.0", nil)
@@ -212,7 +212,7 @@ func TestClaimIsKeptIfTheInstallationCannotBeRendered(t *testing.T) {
 }
 
 func TestEndOfMaintenanceRemovesAddedFields(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", nil)
 	shop := w.desired("shop", "v1.0.0")
 	shop.Maintenance = true
@@ -244,7 +244,7 @@ func TestEndOfMaintenanceRemovesAddedFields(t *testing.T) {
 }
 
 func TestStuckUpgradeRestoresTheInstalledVersion(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.0.2", map[string]string{"openapi/settings.yaml": settingsSchema + "required: [token]\n"})
 	w.pack("v1.0.3", map[string]string{"hooks/peers.sh": w.shell("peers", "kubernetes: [{name: all, apiVersion: v1, kind: Service}]", "exit 1")})
@@ -269,7 +269,7 @@ func TestStuckUpgradeRestoresTheInstalledVersion(t *testing.T) {
 }
 
 func TestFailureAfterTheMainStageDoesNotRestorePrunedObjects(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/old.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-old}}"})
 	w.pack("v1.1.0", map[string]string{"templates/migrate.yaml": failingHook("post-upgrade")})
 	shop := w.desired("shop", "v1.0.0")
@@ -284,7 +284,7 @@ func TestFailureAfterTheMainStageDoesNotRestorePrunedObjects(t *testing.T) {
 }
 
 func TestErrorOfAnEarlierVersionIsCleared(t *testing.T) {
-	w := newSignedWorld(t)
+	w := newSignedTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/migrate.yaml": failingHook("pre-install")})
 	w.pack("v1.1.0", map[string]string{"templates/gate.yaml": strings.Replace(gatedHook, "migrate", "gated", 1)})
 	shop := w.desired("shop", "v1.0.0")

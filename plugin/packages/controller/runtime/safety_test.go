@@ -22,7 +22,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
 `
 
 func TestReleaseWithClaimsWaitsForItsApplication(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/claim.yaml": claimTemplate})
 	shop := w.desired("shop", "v1.0.0")
 	w.start(shop)
@@ -37,7 +37,7 @@ func TestReleaseWithClaimsWaitsForItsApplication(t *testing.T) {
 }
 
 func TestNothingIsRenderedWithInvalidPlatformValues(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", map[string]string{"templates/class.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-class}, data: {class: {{ .Platform.applications.ingressClass }} } }`})
 	class := func(name string) Platform {
 		return Platform{Values: map[string]any{"applications": map[string]any{"ingressClass": name}}}
@@ -58,7 +58,7 @@ func TestNothingIsRenderedWithInvalidPlatformValues(t *testing.T) {
 }
 
 func TestNewVersionWaitsForAnUnknownFact(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.1.0", nil)
 	shop := w.desired("shop", "v1.0.0")

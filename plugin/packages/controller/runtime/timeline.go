@@ -28,7 +28,7 @@ func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 // runObserved runs a hook, shows its progress in the timeline and in the queue, and records it.
 func (r *Runtime) runObserved(
 	ctx context.Context, a *app, run hookRun, reservation *instance.Reservation, c *clusterForHook,
-) (instance.Ran, error) {
+) (instance.HookResult, error) {
 	loaded := run.loaded
 	call := run.Pending
 	id := call.Hook.ID

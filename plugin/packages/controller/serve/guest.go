@@ -15,20 +15,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
 )
 
-// Guest runs a package from a directory as a controller does, but without an Application.
-type Guest struct {
+// DevRuntime runs a package from a directory as a controller does, but without an Application.
+type DevRuntime struct {
 	*runtime.Runtime
 	dir atomic.Pointer[string]
 }
 
-// RunGuest calls use with a running Guest. The Guest outlives ctx until use returns, so that
+// RunDevRuntime calls use with a running DevRuntime. It outlives ctx until use returns, so that
 // use can still uninstall.
-func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest) error) error {
+func RunDevRuntime(ctx context.Context, o Options, warn func(string), use func(*DevRuntime) error) error {
 	version, err := o.Client.ServerVersion(ctx)
 	if err != nil {
 		return err
 	}
-	g := &Guest{}
+	g := &DevRuntime{}
 	w := newWorker(o, func(string) {})
 	if err := w.newRuntime(nil, g); err != nil {
 		return err
@@ -43,7 +43,7 @@ func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest
 	ended := make(chan error, 1)
 	go func() { ended <- g.Run(ctx, nil) }()
 	var background sync.WaitGroup
-	background.Go(func() { w.watchGuestHealth(ctx) })
+	background.Go(func() { w.watchDevHealth(ctx) })
 	background.Go(func() {
 		if err := debug.Serve(ctx, o.Socket, w.Runtime, nil); err != nil {
 			warn("the debug commands can't reach this instance: " + err.Error())
@@ -55,9 +55,9 @@ func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest
 	return errors.Join(err, <-ended)
 }
 
-// watchGuestHealth reports on the workloads until ctx ends. The instance is applied even if they
+// watchDevHealth reports on the workloads until ctx ends. The instance is applied even if they
 // can't be watched.
-func (w *worker) watchGuestHealth(ctx context.Context) {
+func (w *worker) watchDevHealth(ctx context.Context) {
 	defer w.health.Stop()
 	if w.health.Start(ctx) == nil { // it only fails when ctx ends
 		w.checkPods(ctx)
@@ -65,19 +65,19 @@ func (w *worker) watchGuestHealth(ctx context.Context) {
 }
 
 // Install installs the files of a directory. They must not change afterwards.
-func (g *Guest) Install(d runtime.Desired, dir string) error {
+func (g *DevRuntime) Install(d runtime.Desired, dir string) error {
 	g.dir.Store(&dir)
 	d.Edit = dir
 	return g.Update(d)
 }
 
 // Bundle implements runtime.Bundles.
-func (g *Guest) Bundle(ctx context.Context, _ api.RegistrySpec, _, _ string) (*source.Package, error) {
+func (g *DevRuntime) Bundle(ctx context.Context, _ api.RegistrySpec, _, _ string) (*source.Package, error) {
 	return source.Opener{}.Open(ctx, *g.dir.Load())
 }
 
 // Uninstall removes the instance, if it was installed, and waits for that.
-func (g *Guest) Uninstall(ctx context.Context, namespace, name string) error {
+func (g *DevRuntime) Uninstall(ctx context.Context, namespace, name string) error {
 	if g.dir.Load() == nil {
 		return nil
 	}

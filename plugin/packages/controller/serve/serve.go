@@ -80,7 +80,7 @@ type Options struct {
 	Ready func()
 	// Masker is that of the process.
 	Masker mask.Masker
-	// ShowsSecrets is that of runtime.Options. Only RunGuest reads it.
+	// ShowsSecrets is that of runtime.Options. Only RunDevRuntime reads it.
 	ShowsSecrets bool
 }
 

@@ -259,17 +259,17 @@ func (l *listener) Remove(ref object.Ref) {
 // followNamespaces watches the namespaces that match the binding's labels.
 func (b *bound) followNamespaces(late bool) {
 	q := follow.Query{Mapping: b.monitor.namespaceKind, Labels: b.config.NamespaceLabels.String(), MetadataOnly: true}
-	b.namespaces = b.monitor.Watches.Follow(q, &chosen{bound: b, late: late})
+	b.namespaces = b.monitor.Watches.Follow(q, &namespaceWatch{bound: b, late: late})
 }
 
-// chosen watches the objects in all namespaces whose labels match.
-type chosen struct {
+// namespaceWatch watches the objects in all namespaces whose labels match.
+type namespaceWatch struct {
 	bound *bound
 	names []string
 	late  bool
 }
 
-func (c *chosen) Reset(bodies []map[string]any) {
+func (c *namespaceWatch) Reset(bodies []map[string]any) {
 	var names []string
 	for _, body := range bodies {
 		names = append(names, object.RefOf(body).Name)
@@ -286,7 +286,7 @@ func (c *chosen) Reset(bodies []map[string]any) {
 	c.late = true
 }
 
-func (c *chosen) Set(body map[string]any) {
+func (c *namespaceWatch) Set(body map[string]any) {
 	name := object.RefOf(body).Name
 	if !slices.Contains(c.names, name) {
 		c.names = append(c.names, name)
@@ -294,13 +294,13 @@ func (c *chosen) Set(body map[string]any) {
 	}
 }
 
-func (c *chosen) Remove(ref object.Ref) {
+func (c *namespaceWatch) Remove(ref object.Ref) {
 	c.names = slices.DeleteFunc(c.names, func(name string) bool { return name == ref.Name })
 	c.leave(ref.Name)
 }
 
 // leave stops watching a namespace, unless the binding also selects it by name.
-func (c *chosen) leave(name string) {
+func (c *namespaceWatch) leave(name string) {
 	if !slices.Contains(c.bound.config.Namespaces, name) {
 		c.bound.leave(name)
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// holdings has all applications and modules in Deckhouse.
-type holdings struct {
+// inventory has all applications and modules in Deckhouse.
+type inventory struct {
 	// apps maps NAMESPACE.NAME to applications.
 	apps map[string]report.Instance
 	// modules lists the names of modules. Their data isn't shown.
@@ -25,15 +25,15 @@ type holdings struct {
 }
 
 // names lists the applications, sorted.
-func (h *holdings) names() []string { return slices.Sorted(maps.Keys(h.apps)) }
+func (h *inventory) names() []string { return slices.Sorted(maps.Keys(h.apps)) }
 
 // holds reports whether the secrets of a package are known.
-func (h *holdings) holds(name string) bool {
+func (h *inventory) holds(name string) bool {
 	_, app := h.apps[name]
 	return app || slices.Contains(h.modules, name)
 }
 
-func parseHoldings(data []byte, masker mask.Masker) (*holdings, error) {
+func parseHoldings(data []byte, masker mask.Masker) (*inventory, error) {
 	found, err := read(data)
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func parseHoldings(data []byte, masker mask.Masker) (*holdings, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := &holdings{apps: map[string]report.Instance{}, secrets: secretsIn(found), masker: masker}
+	all := &inventory{apps: map[string]report.Instance{}, secrets: secretsIn(found), masker: masker}
 	if modules, ok := found["modules"].(map[string]any); ok {
 		all.modules = slices.Sorted(maps.Keys(modules))
 	}
@@ -121,7 +121,7 @@ func trackingOf(value any) any {
 }
 
 // shown returns an application without secrets.
-func (h *holdings) shown(i report.Instance) (*report.Instance, error) {
+func (h *inventory) shown(i report.Instance) (*report.Instance, error) {
 	cleaned, err := clean(h.newGuard().Instance(i), h)
 	if err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func (h *holdings) shown(i report.Instance) (*report.Instance, error) {
 
 // clean removes secrets from all texts and keys of a value. It keeps names of applications,
 // because keys of queues and nodes begin with them.
-func clean[T any](value T, held *holdings) (*T, error) {
+func clean[T any](value T, held *inventory) (*T, error) {
 	data, err := json.Marshal(value)
 	if err != nil {
 		return nil, fmt.Errorf("hide secrets: %w", err)

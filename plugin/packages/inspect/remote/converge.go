@@ -56,5 +56,5 @@ func (p Platform) parseGlobal(q question, data []byte) (*report.Global, error) {
 		return out, nil
 	}
 	out.Values = mask.Texts(out.Values)
-	return clean(*out, &holdings{secrets: secretsIn(found), masker: p.Masker})
+	return clean(*out, &inventory{secrets: secretsIn(found), masker: p.Masker})
 }

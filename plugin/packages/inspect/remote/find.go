@@ -38,10 +38,10 @@ type Finder struct {
 	Commands shell.Builder
 }
 
-// Find finds a controller in the requested way. If wanted is "", it tries all Ways in their order.
+// Find finds a controller with the requested method. If wanted is "", it tries all Methods in their order.
 // Choose lists the errors.
-func (f Finder) Find(ctx context.Context, wanted Way) (debug.Transport, error) {
-	return Choose(ctx, wanted, map[Way]Look{Socket: f.socket, Exec: f.findLeader, Deckhouse: f.findDeckhouse})
+func (f Finder) Find(ctx context.Context, wanted Method) (debug.Transport, error) {
+	return Choose(ctx, wanted, map[Method]FindFunc{Socket: f.socket, Exec: f.findLeader, Deckhouse: f.findDeckhouse})
 }
 
 func (f Finder) socket(ctx context.Context) (debug.Transport, error) {
@@ -58,8 +58,8 @@ func (f Finder) socket(ctx context.Context) (debug.Transport, error) {
 	return socket, err
 }
 
-func newAbsentError(way Way, err error, why string) error {
-	return &AbsentError{Way: way, Why: why, Err: err}
+func newAbsentError(method Method, err error, why string) error {
+	return &AbsentError{Method: method, Why: why, Err: err}
 }
 
 // findLeader finds the Pod of the leading controller.
@@ -87,7 +87,7 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 			return nil, err
 		case !isUp(pod):
 			return nil, &AbsentError{
-				Way:    Exec,
+				Method: Exec,
 				IsDown: true,
 				Why: fmt.Sprintf("the leader Pod %s/%s is not running (%s)",
 					leads.Namespace, name, pod.Status.Phase),
@@ -104,8 +104,8 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 // the flag for that.
 func (f Finder) noLeader(namespace string) error {
 	err := &AbsentError{
-		Way: Exec,
-		Why: fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName),
+		Method: Exec,
+		Why:    fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName),
 	}
 	if f.SystemNamespace == "" {
 		err.Advice = "If the controller was installed in another namespace, use --system-namespace"
@@ -235,8 +235,8 @@ func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 		len(all), platformNamespace, leaderLabel)
 }
 
-// silence is how long a Lease may go without a renewal before its holder counts as ended.
-const silence = time.Minute
+// maxLeaseRenewalAge is the time without a renewal after which the holder of a Lease counts as ended.
+const maxLeaseRenewalAge = time.Minute
 
 // Unattended returns the evidence that no controller runs, or "". findErr is the error of a
 // question. A user who merely lacks the permissions to find a controller gets "".
@@ -258,7 +258,7 @@ func (f Finder) Unattended(ctx context.Context, findErr error, now time.Time) st
 	case err != nil:
 	case len(leaders) == 0:
 		return "no controller is running: none responds or holds the Lease " + controller.LeaseName + ". The state may be out of date"
-	case now.Sub(leaders[0].Renewed) > silence:
+	case now.Sub(leaders[0].Renewed) > maxLeaseRenewalAge:
 		return "no controller has been running since " + leaders[0].Renewed.UTC().Format(time.RFC3339) + ". The state may be out of date"
 	}
 	return ""

@@ -71,32 +71,32 @@ func TestFind(t *testing.T) {
 	follower, leader := podJSON("d8-system", "d-1", "Running", ""), podJSON("d8-system", "d-2", "Running", `"leader":"true"`)
 	for name, c := range map[string]struct {
 		answers map[string]string
-		way     Way
+		method  Method
 		want    any
 		err     string
 	}{
 		"the leading Pod":        {answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: controllerPod},
 		"a Pod by its host name": {answers: map[string]string{leasePath: strings.Replace(lease, "host_x", "c-1_x", 1), podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: controllerPod},
 		"a Pod that doesn't run": {
-			answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Failed", "")}, way: Exec,
+			answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Failed", "")}, method: Exec,
 			err: "the leader Pod tazuna-system/c-1 is not running (Failed)",
 		},
 		"a missing Pod": {
-			answers: map[string]string{leasePath: lease}, way: Exec,
+			answers: map[string]string{leasePath: lease}, method: Exec,
 			err: "host_x holds the Lease tazuna-system/packages-controller but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal 2026-03-02T12:00:00Z)",
 		},
 		"a Pod without read permission": {
-			answers: map[string]string{leasePath: lease, podPath + "c-1": "403"}, way: Exec,
+			answers: map[string]string{leasePath: lease, podPath + "c-1": "403"}, method: Exec,
 			err: "can't read the leader Pod tazuna-system/c-1: you need permission to get pods in that namespace",
 		},
 		"a Lease without read permission": {
-			answers: map[string]string{leasePath: "403"}, way: Exec,
+			answers: map[string]string{leasePath: "403"}, method: Exec,
 			err: "can't read Lease tazuna-system/packages-controller: you need permission to get leases in that namespace",
 		},
 		"Deckhouse":                  {answers: map[string]string{d8Path: d8(follower, leader)}, want: theirs},
 		"Deckhouse without a leader": {answers: map[string]string{d8Path: d8(follower)}, err: "none of the 1 Deckhouse Pods in namespace d8-system is a running leader"},
 		"Deckhouse without read permission": {
-			answers: map[string]string{d8Path: "403"}, way: Deckhouse,
+			answers: map[string]string{d8Path: "403"}, method: Deckhouse,
 			err: "can't list Pods in d8-system: you need permission to list pods in that namespace",
 		},
 		"no leader": {
@@ -105,7 +105,7 @@ func TestFind(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := finder(t, c.answers).Find(t.Context(), c.way)
+			got, err := finder(t, c.answers).Find(t.Context(), c.method)
 			if c.err != "" {
 				require.ErrorContains(t, err, c.err)
 				return

@@ -14,7 +14,7 @@ const withheld = "the message is hidden because it may contain secrets (use --sh
 // newGuard masks the data of an application in Deckhouse. Deckhouse doesn't report which values
 // are secret, so all texts in values are hidden. Values whose keys look like secrets are also
 // removed from all other texts.
-func (h *holdings) newGuard() debug.Guard {
+func (h *inventory) newGuard() debug.Guard {
 	return debug.Guard{Strict: true, Hide: debug.Hide{Values: mask.Texts, Secrets: h.secrets, Masker: h.masker}}
 }
 

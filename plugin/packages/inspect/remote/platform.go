@@ -159,12 +159,12 @@ func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *s
 func (p Platform) convertFailure(ctx context.Context, q question, out Output) (answer, error) {
 	masker := p.Masker
 	masker.Show = q.show
-	held := &holdings{}
+	held := &inventory{}
 	var listErr error
 	if !q.show {
 		held, listErr = p.listAll(ctx)
 		if listErr != nil {
-			held = &holdings{}
+			held = &inventory{}
 		}
 	}
 	text := out.errorLine(masker, held.secrets...)
@@ -196,7 +196,7 @@ func (p Platform) answerNotFound(ctx context.Context, q question) (answer, error
 }
 
 // listAll returns all applications and modules in Deckhouse.
-func (p Platform) listAll(ctx context.Context) (*holdings, error) {
+func (p Platform) listAll(ctx context.Context) (*inventory, error) {
 	out, err := p.run(ctx, question{topic: dumps})
 	if err != nil {
 		return nil, err
@@ -282,7 +282,7 @@ func withhold(tasks []report.Task) {
 }
 
 func (p Platform) snapshots(ctx context.Context, q question, data []byte) (any, error) {
-	held := &holdings{}
+	held := &inventory{}
 	if !q.show {
 		var err error
 		held, err = p.listAll(ctx)

@@ -10,42 +10,42 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 )
 
-// Way is a way to query a controller.
-type Way string
+// Method is the kind of connection to a controller, which --via selects.
+type Method string
 
-// The ways.
+// The methods.
 const (
 	// Socket queries a controller on this machine.
-	Socket Way = "socket"
+	Socket Method = "socket"
 	// Exec queries a controller in a Pod of the cluster.
-	Exec Way = "exec"
+	Exec Method = "exec"
 	// Deckhouse queries Deckhouse with its own commands.
-	Deckhouse Way = "deckhouse"
+	Deckhouse Method = "deckhouse"
 )
 
-// Ways lists all ways, in the order in which they are tried.
-func Ways() []Way { return []Way{Socket, Exec, Deckhouse} }
+// Methods lists all methods, in the order in which they are tried.
+func Methods() []Method { return []Method{Socket, Exec, Deckhouse} }
 
-// Names lists the names of all ways, for messages and completion.
+// Names lists the names of all methods, for messages and completion.
 func Names() []string {
 	var names []string
-	for _, w := range Ways() {
+	for _, w := range Methods() {
 		names = append(names, string(w))
 	}
 	return names
 }
 
-// ParseWay parses the name of a way. "" means the first way that finds a controller.
-func ParseWay(text string) (Way, error) {
-	if text != "" && !slices.Contains(Ways(), Way(text)) {
+// ParseMethod parses the name of a method. "" means the first method that finds a controller.
+func ParseMethod(text string) (Method, error) {
+	if text != "" && !slices.Contains(Methods(), Method(text)) {
 		return "", fmt.Errorf("wanted %s, found %q", strings.Join(Names(), ", "), text)
 	}
-	return Way(text), nil
+	return Method(text), nil
 }
 
-// AbsentError means that one way found no controller.
+// AbsentError means that one method found no controller.
 type AbsentError struct {
-	Way Way
+	Method Method
 	// Why is the reason, without a final period.
 	Why string
 	// Advice is a sentence about what to do, without a final period. It may be empty.
@@ -66,15 +66,15 @@ func (e *AbsentError) Error() string {
 
 func (e *AbsentError) Unwrap() error { return e.Err }
 
-// NoControllerError means that no way found a controller.
+// NoControllerError means that no method found a controller.
 type NoControllerError struct{ Absent []*AbsentError }
 
-// Error lists the reason for each way, and what to do.
+// Error lists the reason for each method, and what to do.
 func (e *NoControllerError) Error() string {
 	var reasons []string
 	advice := ""
 	for _, a := range e.Absent {
-		reasons = append(reasons, string(a.Way)+": "+a.Why)
+		reasons = append(reasons, string(a.Method)+": "+a.Why)
 		if a.Advice != "" {
 			advice += "\n" + a.Advice
 		}
@@ -92,19 +92,19 @@ func IsAbsent(err error) bool {
 	return errors.As(err, &local) || errors.As(err, &none) || errors.As(err, &one)
 }
 
-// Look searches for a controller in one way. It returns an *AbsentError if it finds no controller.
-type Look func(ctx context.Context) (debug.Transport, error)
+// FindFunc searches for a controller with one method. It returns an *AbsentError if it finds no controller.
+type FindFunc func(ctx context.Context) (debug.Transport, error)
 
-// Choose uses the requested way. If wanted is "", it uses the first of Ways that finds a
+// Choose uses the requested method. If wanted is "", it uses the first of Methods that finds a
 // controller. It stops if a controller exists but can't be queried. Choose returns the *AbsentError
-// of the requested way, a *NoControllerError, or the error that stopped the search.
-func Choose(ctx context.Context, wanted Way, looks map[Way]Look) (debug.Transport, error) {
+// of the requested method, a *NoControllerError, or the error that stopped the search.
+func Choose(ctx context.Context, wanted Method, finders map[Method]FindFunc) (debug.Transport, error) {
 	if wanted != "" {
-		return looks[wanted](ctx)
+		return finders[wanted](ctx)
 	}
 	none := &NoControllerError{}
-	for _, way := range Ways() {
-		found, err := looks[way](ctx)
+	for _, method := range Methods() {
+		found, err := finders[method](ctx)
 		var absent *AbsentError
 		if !errors.As(err, &absent) {
 			return found, err

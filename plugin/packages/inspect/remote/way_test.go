@@ -14,37 +14,37 @@ import (
 func TestChoose(t *testing.T) {
 	broken := errors.New("connection refused")
 	for name, c := range map[string]struct {
-		wanted Way
-		here   map[Way]bool
-		fails  Way
-		want   Way
-		asked  []Way
+		wanted Method
+		here   map[Method]bool
+		fails  Method
+		want   Method
+		asked  []Method
 		err    string
 	}{
-		"the socket first":                       {here: map[Way]bool{Socket: true, Exec: true, Deckhouse: true}, want: Socket, asked: []Way{Socket}},
-		"then a Pod":                             {here: map[Way]bool{Exec: true, Deckhouse: true}, want: Exec, asked: []Way{Socket, Exec}},
-		"then Deckhouse":                         {here: map[Way]bool{Deckhouse: true}, want: Deckhouse, asked: []Way{Socket, Exec, Deckhouse}},
-		"wanted":                                 {wanted: Deckhouse, here: map[Way]bool{Socket: true, Deckhouse: true}, want: Deckhouse, asked: []Way{Deckhouse}},
-		"the selected way is missing":            {wanted: Exec, here: map[Way]bool{Socket: true}, asked: []Way{Exec}, err: "not found by exec"},
-		"the selected way fails":                 {fails: Exec, here: map[Way]bool{Deckhouse: true}, asked: []Way{Socket, Exec}, err: "connection refused"},
-		"all ways fail and report their reasons": {asked: []Way{Socket, Exec, Deckhouse}, err: `no packages controller found (socket: not found by socket; exec: not found by exec; deckhouse: not found by deckhouse): start one with "packages controller", or run a package from its directory with "packages dev"`},
+		"the socket first":                       {here: map[Method]bool{Socket: true, Exec: true, Deckhouse: true}, want: Socket, asked: []Method{Socket}},
+		"then a Pod":                             {here: map[Method]bool{Exec: true, Deckhouse: true}, want: Exec, asked: []Method{Socket, Exec}},
+		"then Deckhouse":                         {here: map[Method]bool{Deckhouse: true}, want: Deckhouse, asked: []Method{Socket, Exec, Deckhouse}},
+		"wanted":                                 {wanted: Deckhouse, here: map[Method]bool{Socket: true, Deckhouse: true}, want: Deckhouse, asked: []Method{Deckhouse}},
+		"the selected way is missing":            {wanted: Exec, here: map[Method]bool{Socket: true}, asked: []Method{Exec}, err: "not found by exec"},
+		"the selected way fails":                 {fails: Exec, here: map[Method]bool{Deckhouse: true}, asked: []Method{Socket, Exec}, err: "connection refused"},
+		"all ways fail and report their reasons": {asked: []Method{Socket, Exec, Deckhouse}, err: `no packages controller found (socket: not found by socket; exec: not found by exec; deckhouse: not found by deckhouse): start one with "packages controller", or run a package from its directory with "packages dev"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var asked []Way
-			looks := map[Way]Look{}
-			for _, way := range Ways() {
-				looks[way] = func(context.Context) (debug.Transport, error) {
-					asked = append(asked, way)
+			var asked []Method
+			finders := map[Method]FindFunc{}
+			for _, method := range Methods() {
+				finders[method] = func(context.Context) (debug.Transport, error) {
+					asked = append(asked, method)
 					switch {
-					case c.fails == way:
+					case c.fails == method:
 						return nil, broken
-					case !c.here[way]:
-						return nil, &AbsentError{Way: way, Why: "not found by " + string(way)}
+					case !c.here[method]:
+						return nil, &AbsentError{Method: method, Why: "not found by " + string(method)}
 					}
-					return debug.Socket{Path: string(way)}, nil
+					return debug.Socket{Path: string(method)}, nil
 				}
 			}
-			got, err := Choose(t.Context(), c.wanted, looks)
+			got, err := Choose(t.Context(), c.wanted, finders)
 			assert.Equal(t, c.asked, asked)
 			if c.err != "" {
 				require.ErrorContains(t, err, c.err)
@@ -58,10 +58,10 @@ func TestChoose(t *testing.T) {
 
 func TestParseWay(t *testing.T) {
 	for _, name := range append(Names(), "") {
-		way, err := ParseWay(name)
+		method, err := ParseMethod(name)
 		require.NoError(t, err)
-		assert.Equal(t, Way(name), way)
+		assert.Equal(t, Method(name), method)
 	}
-	_, err := ParseWay("ssh")
+	_, err := ParseMethod("ssh")
 	require.EqualError(t, err, `wanted socket, exec, deckhouse, found "ssh"`)
 }

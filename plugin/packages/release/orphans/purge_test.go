@@ -40,14 +40,14 @@ func (f flaky) Delete(ctx context.Context, m cluster.Mapping, namespace, name st
 	return f.Client.Delete(ctx, m, namespace, name, o)
 }
 
-type world struct {
+type testbed struct {
 	t      *testing.T
 	client *cluster.Client
 	ns     string
 	log    bytes.Buffer
 }
 
-func newWorld(t *testing.T) *world {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
@@ -58,7 +58,7 @@ func newWorld(t *testing.T) *world {
 	flags.KubeConfig, flags.CacheDir = &file, &cache
 	client, err := cluster.Connect(cluster.Options{Getter: flags, FieldManager: "test", CacheDir: cache})
 	require.NoError(t, err)
-	w := &world{t: t, client: client, ns: fmt.Sprintf("orphans-%x", time.Now().UnixNano())}
+	w := &testbed{t: t, client: client, ns: fmt.Sprintf("orphans-%x", time.Now().UnixNano())}
 	w.make("v1", "Namespace", w.ns, nil, nil)
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
@@ -67,7 +67,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
+func (w *testbed) mapping(apiVersion, kind string) cluster.Mapping {
 	gv, err := schema.ParseGroupVersion(apiVersion)
 	require.NoError(w.t, err)
 	m, err := w.client.Mapping(context.WithoutCancel(w.t.Context()), schema.GroupKind{Group: gv.Group, Kind: kind}, gv.Version)
@@ -76,7 +76,7 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 }
 
 // make creates an object of the instance shop with the given annotations.
-func (w *world) make(apiVersion, kind, name string, annotations map[string]any, change func(*unstructured.Unstructured)) {
+func (w *testbed) make(apiVersion, kind, name string, annotations map[string]any, change func(*unstructured.Unstructured)) {
 	w.t.Helper()
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{
 		"name": name, "labels": map[string]any{"packages.deckhouse.io/instance": "shop"}, "annotations": annotations,
@@ -98,7 +98,7 @@ func (w *world) make(apiVersion, kind, name string, annotations map[string]any, 
 }
 
 // there reports whether an object exists and isn't being deleted.
-func (w *world) there(apiVersion, kind, name string) bool {
+func (w *testbed) there(apiVersion, kind, name string) bool {
 	w.t.Helper()
 	u, err := w.client.Get(w.t.Context(), w.mapping(apiVersion, kind), w.ns, name)
 	if apierrors.IsNotFound(err) {
@@ -108,7 +108,7 @@ func (w *world) there(apiVersion, kind, name string) bool {
 	return u.GetDeletionTimestamp() == nil
 }
 
-func (w *world) purge(c Cluster, list any) error {
+func (w *testbed) purge(c Cluster, list any) error {
 	p := &Purger{Cluster: c, Log: slog.New(slog.NewTextHandler(&w.log, nil))}
 	return p.Purge(w.t.Context(), w.ns, "shop", list)
 }
@@ -120,7 +120,7 @@ func item(kind, version string) map[string]any {
 // TestOrphansOfAnyGroup: a version without a group selects every group that serves the kind
 // in this version.
 func TestOrphansOfAnyGroup(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make("batch/v1", "Job", "job", nil, nil)
 	w.make("v1", "ConfigMap", "config", nil, nil)
 	require.NoError(t, w.purge(w.client, []any{item("Job", "v1"), item("ConfigMap", "v1"), item("ConfigMap", "v1"), item("Job", "apps/v1")}))
@@ -173,7 +173,7 @@ func TestHelmKeepPolicyProtectsOrphans(t *testing.T) {
 		werf["helm.sh/resource-policy"] = "keep"
 		assert.Equal(t, Kept, Judge(judged("shop", false, werf), "shop"), werf)
 	}
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make("v1", "ConfigMap", "werf", map[string]any{"werf.io/resource-policy": "keep,skip-delete", "werf.io/ownership": "anyone"}, nil)
 	w.make("v1", "ConfigMap", "kept", map[string]any{"helm.sh/resource-policy": "keep", "werf.io/resource-policy": "skip-create"}, nil)
 	require.NoError(t, w.purge(w.client, []any{item("ConfigMap", "v1")}))
@@ -182,7 +182,7 @@ func TestHelmKeepPolicyProtectsOrphans(t *testing.T) {
 }
 
 func TestClusterScopedAndUnservedKindsAreSkipped(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	require.NoError(t, w.purge(w.client, []any{item("Namespace", "v1"), item("Widget", "example.com/v1"), item("Job", "apps/v1")}))
 	log := w.log.String()
 	assert.Contains(t, log, `level=WARN msg="orphan resources: kind skipped, it is cluster-scoped"`)
@@ -194,7 +194,7 @@ func TestClusterScopedAndUnservedKindsAreSkipped(t *testing.T) {
 
 // TestOrphanDeletionDoesNotWaitForFinalizers: Purge returns while the object still exists.
 func TestOrphanDeletionDoesNotWaitForFinalizers(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make("v1", "ConfigMap", "held", nil, func(u *unstructured.Unstructured) { u.SetFinalizers([]string{"example.com/hold"}) })
 	require.NoError(t, w.purge(w.client, []any{item("ConfigMap", "v1")}))
 	u, err := w.client.Get(t.Context(), w.mapping("v1", "ConfigMap"), w.ns, "held")
@@ -208,7 +208,7 @@ func TestOrphanDeletionDoesNotWaitForFinalizers(t *testing.T) {
 // TestDeletedOrphansAreLogged: the log names each deleted and each kept object, with the
 // word "orphan".
 func TestDeletedOrphansAreLogged(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make("batch/v1", "Job", "job", nil, nil)
 	w.make("v1", "ConfigMap", "kept", map[string]any{"helm.sh/resource-policy": "keep"}, nil)
 	require.NoError(t, w.purge(w.client, []any{item("Job", "v1"), item("ConfigMap", "v1")}))
@@ -218,7 +218,7 @@ func TestDeletedOrphansAreLogged(t *testing.T) {
 
 // TestOrphansOfOneGroup: GROUP/VERSION selects only that group.
 func TestOrphansOfOneGroup(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	w.make("batch/v1", "Job", "job", nil, nil)
 	require.NoError(t, w.purge(w.client, []any{item("Job", "batch/v1")}))
 	assert.False(t, w.there("batch/v1", "Job", "job"))
@@ -227,7 +227,7 @@ func TestOrphansOfOneGroup(t *testing.T) {
 }
 
 func TestFailedOrphanDoesNotStopTheRest(t *testing.T) {
-	w := newWorld(t)
+	w := newTestbed(t)
 	for _, name := range []string{"a", "b", "c"} {
 		w.make("v1", "ConfigMap", name, nil, nil)
 	}

@@ -65,7 +65,7 @@ func (a *Answers) Secrets(rendered []object.Object) []string {
 		if a.isAskedFor(o.Ref()) {
 			bodies = append(bodies, o.Body)
 		}
-		names = append(names, o.Name(), o.Namespace(), o.Home)
+		names = append(names, o.Name(), o.Namespace(), o.DefaultNamespace)
 	}
 	slices.Sort(names)
 	return mask.FindInLookups(bodies, slices.Compact(names))

@@ -37,9 +37,9 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 		return Fields{}, err
 	}
 	values, err := ParseEnvFile(data, e.path)
-	fields := Fields{Values: values, Doubtful: map[string]string{}}
+	fields := Fields{Values: values, Warnings: map[string]string{}}
 	for _, m := range trailingComment.FindAllStringSubmatch(string(data), -1) {
-		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value",
+		fields.Warnings[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value",
 			e.path, m[1])
 	}
 	for name := range values {

@@ -26,8 +26,8 @@ type Fields struct {
 	// Open lists fields whose values the provider doesn't conceal, such as a region or
 	// a user name. These values aren't masked outside of generated Secrets.
 	Open []string
-	// Doubtful maps fields to a warning about their value.
-	Doubtful map[string]string
+	// Warnings maps fields to a warning about their value.
+	Warnings map[string]string
 }
 
 // Providers holds the providers by name.
@@ -111,7 +111,7 @@ func (p *Providers) Resolve(ctx context.Context, s *Secret) (values Values, conc
 			return nil, nil, err
 		}
 		for _, item := range source.Items {
-			text := fields.Doubtful[item.Field]
+			text := fields.Warnings[item.Field]
 			if text != "" && p.Warn != nil {
 				p.Warn(text)
 			}

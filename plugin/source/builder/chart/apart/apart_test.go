@@ -217,7 +217,7 @@ func TestChildHasNoCredentials(t *testing.T) {
 // TestNamespacesTakeTurns checks that a namespace has only one rendering at a time and doesn't block
 // other namespaces.
 func TestNamespacesTakeTurns(t *testing.T) {
-	var turns turns
+	var turns renderLimiter
 	leave, err := turns.enter(t.Context(), "a")
 	require.NoError(t, err)
 	short, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

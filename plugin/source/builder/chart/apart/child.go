@@ -21,7 +21,7 @@ type child struct {
 	command *exec.Cmd
 	in      io.WriteCloser
 	out     io.ReadCloser
-	errors  *beginning
+	errors  *prefixWriter
 	limit   int64
 	// last is set when the child has announced that it exits.
 	last bool
@@ -43,7 +43,7 @@ func start(args []string, memory int64) (*child, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find this executable to render templates: %w", err)
 	}
-	c := &child{format: f, errors: &beginning{}, limit: memory}
+	c := &child{format: f, errors: &prefixWriter{}, limit: memory}
 	c.command = exec.Command(program, append(args[:len(args):len(args)], fmt.Sprint(memory))...) //nolint:noctx // see above
 	c.command.Args[0] = os.Args[0]
 	c.command.Env = []string{"GOTRACEBACK=none"} // the child gets no credentials
@@ -147,12 +147,12 @@ func (c *child) exitError(err error) error {
 	return fmt.Errorf("the process that renders the templates ended (%s): %w: %s", c.command.ProcessState, err, first)
 }
 
-// beginning keeps only the first bytes that are written to it.
-type beginning struct{ strings.Builder }
+// prefixWriter keeps only the first bytes that are written to it.
+type prefixWriter struct{ strings.Builder }
 
 const maxHeadBytes = 4 << 10
 
-func (b *beginning) Write(p []byte) (int, error) {
+func (b *prefixWriter) Write(p []byte) (int, error) {
 	b.Builder.Write(p[:min(len(p), maxHeadBytes-b.Len())])
 	return len(p), nil
 }

@@ -42,7 +42,7 @@ type Renderer struct {
 	// Args are the arguments that make this program call Serve.
 	Args []string
 
-	turns turns
+	turns renderLimiter
 	mu    sync.Mutex
 	idle  []*child
 }

@@ -5,10 +5,10 @@ import (
 	"sync"
 )
 
-// turns limits concurrent renderings to atOnce, and to one for each namespace. Slow
+// renderLimiter limits concurrent renderings to atOnce, and to one for each namespace. Slow
 // templates of one user therefore don't block other users. The zero value is ready to
 // use.
-type turns struct {
+type renderLimiter struct {
 	mu      sync.Mutex
 	inside  map[string]bool
 	waiting []*waiter // in order of arrival
@@ -20,7 +20,7 @@ type waiter struct {
 }
 
 // enter waits for a turn. The caller calls leave when it has finished.
-func (t *turns) enter(ctx context.Context, namespace string) (leave func(), err error) {
+func (t *renderLimiter) enter(ctx context.Context, namespace string) (leave func(), err error) {
 	w := &waiter{namespace, make(chan struct{})}
 	t.mu.Lock()
 	if t.inside == nil {
@@ -39,7 +39,7 @@ func (t *turns) enter(ctx context.Context, namespace string) (leave func(), err 
 }
 
 // admit admits the waiters that the limits allow.
-func (t *turns) admit() {
+func (t *renderLimiter) admit() {
 	var rest []*waiter
 	for _, w := range t.waiting {
 		if len(t.inside) >= atOnce || t.inside[w.namespace] {
@@ -52,7 +52,7 @@ func (t *turns) admit() {
 	t.waiting = rest
 }
 
-func (t *turns) leave(namespace string) {
+func (t *renderLimiter) leave(namespace string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.inside, namespace)
@@ -61,7 +61,7 @@ func (t *turns) leave(namespace string) {
 
 // removeWaiter removes a waiter that has given up. The waiter may have been admitted in the
 // meantime.
-func (t *turns) removeWaiter(w *waiter) {
+func (t *renderLimiter) removeWaiter(w *waiter) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	select {
