@@ -4,7 +4,7 @@
 //	release.go   a pending release, the chart's kubeVersion, a missing namespace
 //	apis.go      API versions that the cluster doesn't serve
 //	objects.go   immutable fields, conflicts and objects of other owners, as the planner has found them
-//	course.go    what the hooks do to the objects with their names, and obstacles.go: which of those stop Helm
+//	simulation.go what the hooks do to the objects with their names, and obstacles.go: which of those stop Helm
 //	failure.go   turns each [Failure] into a finding
 //
 // # Invariants

@@ -12,7 +12,7 @@
 // through its standard input and output. Each message is its length, followed by CBOR.
 //
 //	renderer.go  starts, reuses and closes children
-//	turns.go     limits concurrent renderings
+//	limiter.go   limits concurrent renderings
 //	child.go     one child process and the exchange of messages with it
 //	serve.go     the code that runs in the child
 //	memory*.go   the memory limit that the child sets for itself
