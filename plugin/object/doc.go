@@ -25,6 +25,7 @@
 //	links       the table of links: which object points to which
 //	openapi     the schemas of kinds, without a client
 //	placement   which nodes a Pod may run on
+//	yamlio      the only parser of YAML and JSON files. dialect.go lists how kinds of files differ
 //
 // # Invariants
 //

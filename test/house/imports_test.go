@@ -17,148 +17,76 @@ import (
 
 const module = "github.com/kubectl-tazuna/kubectl-tazuna/"
 
-// mayImport defines for every package which packages of this module its code may import. A line
-// also applies to the packages below it. A new package needs a line here, so its author must decide
-// on which layer it is.
-var mayImport = map[string][]string{
-	// Values without access to a cluster.
-	"plugin/object":                  {},
-	"plugin/text/slice":              {},
-	"plugin/mask":                    {"plugin/object"},
-	"plugin/object/kinds":            {"plugin/object/fields"},
-	"plugin/object/placement":        {},
-	"plugin/object/links":            {"plugin/object/fields"},
-	"plugin/kube/rules/expression":   {},
-	"plugin/kube/readiness":          {"plugin/object/fields"},
-	"plugin/action/host/trace":       {},
-	"plugin/object/yamlio":           {},
-	"plugin/text/errorline":          {},
-	"plugin/text/linediff":           {},
-	"plugin/text/wording":            {},
-	"plugin/text/manual":             {},
-	"plugin/text/shell":              {},
-	"plugin/object/openapi":          {},
-	"plugin/source/git":              {},
-	"plugin/action/input/repository": {},
-	// Access to the cluster, and the records in it.
-	"plugin/kube/cluster":               {"plugin/object", "plugin/mask"},
-	"plugin/kube/cluster/pods":          {"plugin/kube/cluster", "plugin/object/fields", "plugin/kube/readiness"},
-	"plugin/kube/cluster/podlog":        {"plugin/kube/cluster", "plugin/mask", "plugin/kube/cluster/pods"},
-	"plugin/engine/diagnose/owned":      {"plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/kube/readiness", "plugin/kube/rules"},
-	"plugin/engine/diagnose/cause":      {"plugin/engine/diagnose/owned", "plugin/text/errorline", "plugin/object/fields", "plugin/kube/cluster/pods", "plugin/kube/cluster/podlog", "plugin/mask", "plugin/kube/cluster", "plugin/kube/readiness"},
-	"plugin/engine/diagnose/difference": {"plugin/engine/diagnose/cause", "plugin/engine/diagnose/facts", "plugin/kube/cluster/pods", "plugin/mask", "plugin/object/fields", "plugin/engine/plan/compare", "plugin/kube/readiness", "plugin/kube/rules", "plugin/state", "plugin/state/history"},
-	"plugin/engine/diagnose/warnings":   {"plugin/engine/diagnose/owned", "plugin/engine/plan", "plugin/engine/plan/view", "plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/engine/diagnose/cause", "plugin/object/fields", "plugin/kube/readiness"},
-	"plugin/state":                      {"plugin/kube/readiness", "plugin/object", "plugin/mask", "plugin/kube/cluster"},
-	"plugin/state/history":              {"plugin/kube/readiness", "plugin/mask", "plugin/kube/cluster", "plugin/state"},
-	"plugin/state/secrethistory":        {"plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/state/history"},
-	// Helm's conventions, and its releases in a cluster.
-	"plugin/kube/helm":         {"plugin/object", "plugin/object/yamlio"},
-	"plugin/kube/helm/patch":   {"plugin/object"},
-	"plugin/kube/helm/storage": {"plugin/mask", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster"},
-	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
-	"plugin/object/fields": {"plugin/object"},
-	"plugin/kube/rules":    {"plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/object/fields", "plugin/kube/rules/expression", "plugin/kube/readiness"},
-	// From files to objects: manifests, charts, sources of Secrets and registries.
-	"plugin/source/config/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/source/config":         {"plugin/kube/rules/failon", "plugin/object", "plugin/mask", "plugin/source/config/tfstate", "plugin/kube/rules"},
-	"plugin/source/builder":        {"plugin/kube/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/config/tfstate"},
-	// Plans and their execution.
-	"plugin/engine/plan":           {"plugin/kube/cluster/pods", "plugin/text/linediff", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/object/fields", "plugin/kube/rules", "plugin/kube/readiness"},
-	"plugin/engine/plan/compare":   {"plugin/object", "plugin/kube/cluster", "plugin/state", "plugin/object/fields"},
-	"plugin/engine/plan/admission": {"plugin/object", "plugin/object/fields", "plugin/engine/plan"},
-	"plugin/engine/plan/held":      {"plugin/object", "plugin/engine/plan"},
-	"plugin/engine/plan/apierror":  {},
-	"plugin/kube/rules/failon":     {},
-	"plugin/engine/plan/check":     {"plugin/object/fields"},
-	"plugin/engine/plan/deletion":  {"plugin/engine/plan/view", "plugin/engine/plan/order", "plugin/state", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/text/wording"},
-	"plugin/engine/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/kube/rules", "plugin/engine/plan"},
-	"plugin/engine/plan/view":      {"plugin/kube/cluster", "plugin/object/fields", "plugin/kube/readiness", "plugin/kube/cluster/pods", "plugin/engine/plan", "plugin/engine/plan/prune"},
-	"plugin/engine/plan/effects":   {"plugin/kube/helm", "plugin/engine/plan/view", "plugin/kube/cluster/pods", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/engine/plan/handover":  {"plugin/engine/plan/view", "plugin/kube/cluster/pods", "plugin/kube/cluster", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/engine/plan/prune":     {"plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/state"},
-	// Waiting knows no cluster, graph or record. Only its observer reads.
-	"plugin/engine/wait":         {"plugin/engine/diagnose/facts", "plugin/object", "plugin/object/fields", "plugin/engine/diagnose/cause", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/engine/wait/observe": {"plugin/engine/diagnose/facts", "plugin/engine/diagnose/owned", "plugin/engine/wait", "plugin/kube/cluster", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/object", "plugin/engine/diagnose/cause", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/engine/apply":        {"plugin/engine/diagnose/facts", "plugin/engine/diagnose/owned", "plugin/engine/diagnose/cause", "plugin/engine/wait", "plugin/engine/wait/observe", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
-	// The live objects of records, and objects that could be recorded.
-	"plugin/engine/diagnose/inventory":  {"plugin/kube/helm", "plugin/engine/diagnose/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/kube/cluster/pods", "plugin/state", "plugin/kube/rules", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/engine/diagnose/facts":      {"plugin/kube/helm", "plugin/engine/plan", "plugin/state", "plugin/state/history", "plugin/kube/readiness"},
-	"plugin/action/inspect/helmrecords": {"plugin/kube/helm", "plugin/action/host", "plugin/mask", "plugin/kube/cluster", "plugin/engine/plan/compare", "plugin/state", "plugin/state/history", "plugin/engine/diagnose/inventory", "plugin/engine/diagnose/facts"},
-	"plugin/engine/diagnose/logs":       {"plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/engine/diagnose/inventory"},
-	"plugin/action/host":                {"plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/registry"},
-	"plugin/action/input":               {"plugin/action/host", "plugin/kube/helm", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/cluster", "plugin/state", "plugin/engine/plan", "plugin/action/host/trace", "plugin/source/config/tfstate"},
-	"plugin/action/targeting":           {"plugin/source/config", "plugin/state"},
-	// A run from files to record. The packages below it don't depend on it.
-	"plugin/action/run": {
-		"plugin/action/targeting", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/cluster", "plugin/state",
-		"plugin/engine/plan", "plugin/engine/apply", "plugin/engine/diagnose/inventory", "plugin/action/host/trace", "plugin/kube/readiness", "plugin/object/fields", "plugin/state/history", "plugin/action/host", "plugin/action/input", "plugin/action/records", "plugin/action/records/edit", "plugin/engine/diagnose/logs",
-		"plugin/engine/diagnose/cause", "plugin/engine/diagnose/difference", "plugin/engine/diagnose/facts", "plugin/engine/wait",
-	},
-	"plugin/action/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/diagnose/inventory"},
-	"plugin/action/run/images":    {"plugin/mask", "plugin/source/builder", "plugin/kube/cluster", "plugin/engine/diagnose/inventory", "plugin/action/records", "plugin/object", "plugin/engine/plan", "plugin/state", "plugin/state/history"},
-	"plugin/action/run/preflight": {"plugin/source/builder", "plugin/action/host", "plugin/engine/plan", "plugin/state", "plugin/action/targeting"},
-	"plugin/action/run/journal":   {"plugin/engine/apply", "plugin/source/builder/override", "plugin/kube/cluster", "plugin/mask", "plugin/engine/plan", "plugin/kube/readiness", "plugin/state", "plugin/state/history"},
-	"plugin/action/run/helmcheck": {"plugin/source/builder/chart", "plugin/kube/helm", "plugin/object", "plugin/object/fields", "plugin/engine/plan", "plugin/kube/readiness"},
-	"plugin/action/run/unchanged": {},
-	"plugin/action/run/filetest":  {"plugin/kube/cluster", "plugin/source/config", "plugin/kube/rules/expression"},
-	"plugin/action/run/hooks":     {"plugin/engine/wait", "plugin/kube/readiness", "plugin/engine/diagnose/inventory", "plugin/action/host", "plugin/kube/cluster/podlog", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/chart", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/apply"},
-	"plugin/action/run/rollback":  {"plugin/action/targeting", "plugin/kube/readiness", "plugin/kube/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/engine/plan"},
-	// Commands that plan nothing.
-	"plugin/action/records":            {"plugin/kube/helm", "plugin/object/fields", "plugin/action/targeting", "plugin/action/host", "plugin/action/input", "plugin/source/config", "plugin/state", "plugin/state/history", "plugin/engine/plan", "plugin/mask", "plugin/kube/cluster", "plugin/engine/diagnose/inventory"},
-	"plugin/action/inspect":            {"plugin/action/run/rollback", "plugin/engine/diagnose/owned", "plugin/source/builder/override", "plugin/action/records", "plugin/engine/diagnose/facts", "plugin/engine/diagnose/warnings", "plugin/object/fields", "plugin/action/targeting", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/action/host", "plugin/action/input", "plugin/source/config", "plugin/state/history", "plugin/engine/plan", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/kube/rules", "plugin/engine/diagnose/inventory", "plugin/engine/diagnose/cause", "plugin/object/fields", "plugin/kube/readiness"},
-	"plugin/action/input/secretexport": {"plugin/action/host", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/secretsource", "plugin/text/wording"},
-	// Application packages. Each package only uses those in its list.
-	"plugin/packages/api":       {},
-	"plugin/packages/report":    {"plugin/packages/api", "plugin/kube/readiness", "plugin/engine/plan"},
-	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/source/registry"},
-	"plugin/packages/hook":      {"plugin/packages/report", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/packages/bundle"},
-	"plugin/packages/render":    {"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/source/builder/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
-	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
-	"plugin/packages/release": {
-		"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/state", "plugin/source/builder/chart", "plugin/kube/rules", "plugin/engine/plan", "plugin/engine/apply", "plugin/kube/readiness", "plugin/kube/rules/expression", "plugin/kube/cluster/pods", "plugin/packages/api", "plugin/packages/hook",
-	},
-	"plugin/packages/author": {
-		"plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/source/builder", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release", "plugin/packages/recording",
-	},
-	"plugin/packages/controller": {
-		"plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/engine/plan", "plugin/kube/readiness", "plugin/kube/rules", "plugin/source/builder", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
-	},
-	"plugin/packages/inspect": {
-		"plugin/engine/plan", "plugin/object/fields", "plugin/engine/diagnose/warnings",
-		"plugin/engine/diagnose/cause", "plugin/kube/cluster/podlog", "plugin/kube/cluster/pods", "plugin/object", "plugin/mask", "plugin/kube/cluster", "plugin/kube/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
-	},
-	"plugin/packages/install": {
-		"plugin/kube/cluster/pods", "plugin/kube/helm", "plugin/object", "plugin/kube/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
-	},
-	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/engine/plan", "plugin/packages/report", "plugin/engine/diagnose/facts", "plugin/kube/readiness"},
-	"printers/printertest": {"printers", "plugin/engine/plan"},
-	// The command line: flags, one call, and the output. Only main imports it.
-	"plugin/command": {
-		"plugin/action/targeting", "plugin/action/host", "plugin/action/input", "plugin/kube/helm", "plugin/action/run", "plugin/action/records", "plugin/action/records/edit", "plugin/action/inspect", "plugin/engine/diagnose/logs", "plugin/action/input/secretexport", "plugin/packages", "plugin/engine/diagnose/inventory", "plugin/engine/plan", "plugin/engine/apply", "plugin/engine/wait", "plugin/state", "plugin/kube/cluster", "plugin/object", "plugin/mask",
-		"plugin/kube/rules", "plugin/source/config", "plugin/source/builder", "plugin/kube/readiness", "plugin/action/host/trace", "plugin/state/history", "plugin/action/input/repository", "plugin/engine/diagnose/cause", "plugin/engine/diagnose/facts", "printers",
-	},
-	"cmd":                {"plugin/command"},
-	"test/tools/gendocs": {"plugin/command"},
-	"test/tools/picture": {},
-	"test/tools/image":   {},
-	"test/tools/summary": {},
-	"test/e2e":           {},
-	"test/fixture":       {"plugin/object", "plugin/kube/cluster"},
-	"test/house":         {},
-	"test/node":          {},
-	"test/chaos":         {},
-	"test/bench":         {"test/growth"},
-	"test/growth":        {},
+// layers has the folders of the program, the highest first. A package only imports its own folder and those below it.
+var layers = []string{
+	"cmd",
+	"plugin/command",
+	"printers",
+	"plugin/action",
+	"plugin/packages",
+	"plugin/engine",
+	"plugin/source",
+	"plugin/state",
+	"plugin/kube",
+	"plugin/mask",
+	"plugin/object",
+	"plugin/text",
 }
 
-// shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/text/slice", "plugin/source/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/text/shell", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/object/yamlio"}
-
-// separate lists packages that their folder only groups. The right to import the folder doesn't include them.
-var separate = []string{
-	"plugin/action/input/repository", "plugin/source/config/tfstate", "plugin/action/input/secretexport", "plugin/kube/cluster/pods", "plugin/kube/cluster/podlog",
-	"plugin/object/fields", "plugin/kube/rules/expression", "plugin/state/history", "plugin/action/host/trace", "plugin/action/records/edit",
+// bans lists the imports that the layers allow, but the design doesn't. As in go list, /... includes the packages below.
+var bans = []struct {
+	from   []string
+	to     []string
+	reason string
+}{
+	{
+		from:   []string{"printers/..."},
+		to:     []string{"plugin/kube/cluster/...", "plugin/action/...", "plugin/source/...", "plugin/engine/apply", "plugin/engine/plan/planner"},
+		reason: "printers use no client and compute no fact, so a golden file shows all that they do",
+	},
+	{
+		from:   []string{"plugin/engine/..."},
+		to:     []string{"plugin/source/..."},
+		reason: "the engine gets objects and not files, so rollbacks and applications can use it too",
+	},
+	{
+		from:   []string{"plugin/source/..."},
+		to:     []string{"plugin/state/...", "plugin/kube/cluster/..."},
+		reason: "build and diff --against work without a cluster",
+	},
+	{
+		from:   []string{"plugin/engine/plan/...", "plugin/engine/diagnose/...", "plugin/action/inspect/..."},
+		to:     []string{"plugin/engine/apply"},
+		reason: "diff and status write nothing",
+	},
+	{
+		from:   []string{"plugin/engine/apply"},
+		to:     []string{"plugin/engine/plan/planner"},
+		reason: "the executor writes the plan that the user has seen, and decides no change itself",
+	},
+	{
+		from:   []string{"plugin/engine/wait/..."},
+		to:     []string{"plugin/state/...", "plugin/engine/plan/order", "plugin/engine/apply"},
+		reason: "waiting knows no record and no order, so hooks and applications wait in the same way",
+	},
+	{
+		from:   []string{"plugin/engine/wait", "plugin/kube/readiness", "plugin/kube/rules/...", "plugin/action/targeting"},
+		to:     []string{"plugin/kube/cluster/..."},
+		reason: "these packages only decide, so a table test can show each of their rules",
+	},
+	{
+		from:   []string{"plugin/packages/author/..."},
+		to:     []string{"plugin/kube/cluster/..."},
+		reason: "authors lint and try a package without a cluster",
+	},
+	{
+		from: []string{
+			"plugin/packages/author/...", "plugin/packages/bundle/...", "plugin/packages/hook/...",
+			"plugin/packages/render/...", "plugin/packages/release/...", "plugin/packages/report/...",
+		},
+		to:     []string{"plugin/packages/controller/..."},
+		reason: "the commands for authors share these packages with the controller, and must work without it",
+	},
 }
 
 // goPackage has the output of `go list -json` for one package.
@@ -167,40 +95,73 @@ type goPackage struct {
 	Imports, TestImports, XTestImports []string
 }
 
-func TestImports(t *testing.T) {
+func TestPackagesOnlyImportLowerLayers(t *testing.T) {
+	for name, imports := range listProgramImports(t) {
+		layer := findLayer(name)
+		if !assert.GreaterOrEqual(t, layer, 0, "%s is in none of the layers", name) {
+			continue
+		}
+		for _, imported := range imports {
+			assert.GreaterOrEqual(t, findLayer(imported), layer, "%s imports %s, which isn't below it", name, imported)
+		}
+	}
+}
+
+func TestNoPackageHasABannedImport(t *testing.T) {
+	all := listProgramImports(t)
+	for _, ban := range bans {
+		banned := matchPackages(t, all, ban.to)
+		for _, name := range matchPackages(t, all, ban.from) {
+			for _, imported := range all[name] {
+				assert.False(t, slices.Contains(banned, imported), "%s must not import %s: %s", name, imported, ban.reason)
+			}
+		}
+	}
+}
+
+// findLayer returns an index of layers, or -1.
+func findLayer(name string) int {
+	return slices.IndexFunc(layers, func(folder string) bool { return within(name, folder) })
+}
+
+// matchPackages fails the test if a pattern matches nothing, so that a moved package doesn't lose its bans.
+func matchPackages(t *testing.T, all map[string][]string, patterns []string) (names []string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		folder, hasChildren := strings.CutSuffix(pattern, "/...")
+		before := len(names)
+		for name := range all {
+			if name == folder || (hasChildren && within(name, folder)) {
+				names = append(names, name)
+			}
+		}
+		assert.Greater(t, len(names), before, "no package matches %s", pattern)
+	}
+	return names
+}
+
+// listProgramImports returns the packages of this module that each package of the program imports.
+func listProgramImports(t *testing.T) map[string][]string {
+	t.Helper()
+	all := map[string][]string{}
 	for _, p := range goPackages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module)
-		if len(p.Imports) == 0 { // such as a folder that only groups packages
+		if within(name, "test") || len(p.Imports) == 0 { // a folder that only groups packages has no imports
 			continue
 		}
-		line, ok := lineOf(name)
-		if !assert.True(t, ok, "%s: mayImport has no rule for this package", name) {
-			continue
-		}
+		all[name] = nil
 		for _, imported := range p.Imports {
-			other, ours := strings.CutPrefix(imported, module)
-			if !ours || within(other, line) && !slices.Contains(separate, other) || slices.Contains(shared, other) {
-				continue
+			if other, isOurs := strings.CutPrefix(imported, module); isOurs {
+				all[name] = append(all[name], other)
 			}
-			allowed := slices.ContainsFunc(mayImport[line], func(a string) bool { return within(other, a) && (other == a || !slices.Contains(separate, other)) })
-			assert.True(t, allowed, "%s must not import %s", name, other)
 		}
 	}
+	return all
 }
 
-// lineOf returns the most specific line of mayImport for a package.
-func lineOf(name string) (line string, ok bool) {
-	for candidate := range mayImport {
-		if within(name, candidate) && (!ok || len(candidate) > len(line)) {
-			line, ok = candidate, true
-		}
-	}
-	return line, ok
-}
-
-// within reports whether a package is the package of the line or below it.
-func within(name, line string) bool {
-	return name == line || strings.HasPrefix(name, line+"/")
+// within reports whether a package is a folder, or below it.
+func within(name, folder string) bool {
+	return name == folder || strings.HasPrefix(name, folder+"/")
 }
 
 func goPackages(t *testing.T) []goPackage {

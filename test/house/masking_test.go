@@ -18,7 +18,7 @@ var (
 )
 
 // TestOnlyOnePackageMasks finds private copies of the masker by their placeholders and lists of names.
-// TestImports keeps plugin/mask below all packages that print.
+// TestPackagesOnlyImportLowerLayers keeps plugin/mask below all packages that print.
 func TestOnlyOnePackageMasks(t *testing.T) {
 	inMask := 0
 	eachFile(t, func(name string, set *token.FileSet, file *ast.File) {

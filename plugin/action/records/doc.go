@@ -1,4 +1,4 @@
-// Package records finds and reads the records that a command means. Package target makes the decision, and this
+// Package records finds and reads the records that a command means. Package targeting makes the decision, and this
 // package gives it the facts from the cluster. Every command uses it. Package edit changes records without a run.
 //
 // # Flow

@@ -1,4 +1,4 @@
-// Package target decides which record a command means. It only works on values.
+// Package targeting decides which record a command means. It only works on values.
 //
 //	Request (flags, file, context), headers of records ─ Resolve ─► Targets, or the candidates
 //

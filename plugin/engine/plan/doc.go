@@ -31,7 +31,6 @@
 //	held       names the steps that a failure holds back, and the way forward
 //	order      decides which object waits for which
 //	effects    what a plan will do to the running cluster
-//	failon     the values of --fail-on
 //	report     the masked form of a plan, for the views
 //	saved      a plan in a file
 package plan

@@ -12,6 +12,7 @@
 // # Packages below
 //
 //	expression   CEL expressions about one object
+//	failon       the values of --fail-on, and of failOn in tazuna.yaml
 //
 // # Invariants
 //

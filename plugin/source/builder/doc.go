@@ -1,4 +1,4 @@
-// Package build turns manifests into objects. A manifest is a set of YAML or JSON
+// Package builder turns manifests into objects. A manifest is a set of YAML or JSON
 // files, a kustomization, a Helm chart, a helmfile, a GenesisSecret, or an OCI artifact
 // that contains one of the others.
 //
@@ -6,13 +6,12 @@
 // of all manifests of an invocation. It decides the namespace of each object and
 // refuses duplicates. Before Finish, the identity of an object isn't final.
 //
-// The packages below build do parts of the work:
+// The packages below it do parts of the work:
 //
 //	chart          renders Helm charts
 //	chartsource    finds and fetches charts
 //	helmfile       reads helmfiles
 //	override       parses --image, --set and --values
-//	registry       pulls and pushes OCI artifacts
 //	secretsource   reads the values of generated Secrets
 //
 // # Invariants

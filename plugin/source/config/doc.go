@@ -26,6 +26,6 @@
 //     file that names them.
 //   - An included file contributes its manifests, its context_matches, its minimum
 //     version, its rules, its providers and its tests.
-//   - The caller passes the manifest types. Package build defines their options and
+//   - The caller passes the manifest types. Package builder defines their options and
 //     reads them with Reader.
 package config
