@@ -116,10 +116,15 @@ func announceKilledRenames(p *plan.Plan) {
 	}
 }
 
-// replan plans an object again that has changed since the plan. Another manifest may have taken
-// it over, so the records are read again.
-func (base *basePlan) replan(ctx context.Context, o *plan.Object) (*plan.Object, error) {
-	result := base.result
-	result.Planner.Claims = base.planIn.readClaims()
+// executorPlanner is the apply.Planner of a run.
+type executorPlanner struct {
+	planner.Result
+	planIn *planInput
+}
+
+// Replan reads the records again, because another manifest may have taken the object over since the plan.
+func (p executorPlanner) Replan(ctx context.Context, o *plan.Object) (*plan.Object, error) {
+	result := p.Result
+	result.Planner.Claims = p.planIn.readClaims()
 	return result.Replan(ctx, o)
 }

@@ -15,6 +15,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
+// Planner answers the questions that come up while its plan is applied. planner.Result implements it.
+type Planner interface {
+	// Replan plans one object again after a conflict.
+	Replan(ctx context.Context, o *plan.Object) (*plan.Object, error)
+	// Proof returns a text for the record. With it, the next run sees without a comparison that the object is unchanged.
+	Proof(o *plan.Object, live map[string]any) string
+	// Admitted returns the fields that admission has rewritten in the server's answer to a write, for the record.
+	Admitted(o *plan.Object, answer map[string]any, created bool) []state.Admitted
+}
+
 // Executor runs plans. Its fields are set once and not changed while it runs.
 type Executor struct {
 	Client Writer
@@ -41,8 +51,8 @@ type Executor struct {
 	Reloads []plan.Reload
 	// FindDifferences adds to the cause of a failed workload. It may be nil.
 	FindDifferences observe.DifferenceFinder
-	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
-	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
+	// Planner may be nil. Then a conflict is final, and the records get neither proofs nor admitted fields.
+	Planner Planner
 	// Restore is called if the next holder of an exclusive value fails. If it is nil, the current holder stays changed
 	// or deleted.
 	Restore Restore
@@ -54,12 +64,6 @@ type Executor struct {
 	FindUsers func(ctx context.Context, o *plan.Object) *prune.Kept
 	// WaitAdvice has a warning for each manifest. It is sent once, if an object of the manifest isn't ready in a minute.
 	WaitAdvice map[string]string
-	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
-	// planner.Result.Proof. It may be nil.
-	Proof func(o *plan.Object, live map[string]any) string
-	// Admitted returns the fields that admission rewrote in a written object, which are recorded with it.
-	// See planner.Result.Admitted. It may be nil.
-	Admitted func(o *plan.Object, answer map[string]any, created bool) []state.Admitted
 	// Masker hides secret values in texts. If it is nil, the run uses that of its plan.
 	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.

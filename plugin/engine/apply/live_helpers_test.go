@@ -157,7 +157,7 @@ func (w *testbed) run(ctx context.Context, planned *planner.Result) Result {
 	w.events = nil
 	e := &Executor{
 		Client: w.client, Sessions: map[string]Session{w.manifest: session}, Policy: w.policy,
-		Replan: planned.Replan, Proof: planned.Proof,
+		Planner: planned,
 		Events: func(e Event) {
 			w.mu.Lock()
 			defer w.mu.Unlock()

@@ -81,7 +81,7 @@ func TestPatchIsCompletedAfterALostResponse(t *testing.T) {
 			}
 			return nil
 		}
-		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) {
+		h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) {
 			next := *o
 			next.Op, next.Differences = plan.OpAdopt, nil
 			return &next, nil

@@ -43,7 +43,7 @@ func TestAPutIsPlannedAgain(t *testing.T) {
 	h.cluster.put(t, parcel)
 	o := takesNoPatch(h.cluster.over(t, plan.OpUpdate, parcel))
 	h.cluster.change("Parcel x/a", func(u *unstructured.Unstructured) { u.SetLabels(map[string]string{"theirs": "1"}) })
-	h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) {
+	h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) {
 		next := takesNoPatch(h.cluster.over(t, plan.OpUpdate, parcel))
 		next.Send = (&unstructured.Unstructured{Object: next.Send}).DeepCopy().Object
 		next.Send["theirs"] = "1"

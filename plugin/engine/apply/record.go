@@ -279,17 +279,17 @@ func (r *run) recordUnchanged(n *node) {
 }
 
 func (r *run) proof(o *plan.Object, live map[string]any) string {
-	if r.exec.Proof == nil {
+	if r.exec.Planner == nil {
 		return ""
 	}
-	return r.exec.Proof(o, live)
+	return r.exec.Planner.Proof(o, live)
 }
 
 // newWrittenEntry builds the record's entry for an object that was written.
 func (r *run) newWrittenEntry(o *plan.Object, answer *unstructured.Unstructured, created bool) *state.Entry {
 	e := r.newEntry(o, answer.Object)
-	if e != nil && r.exec.Admitted != nil {
-		e.Admitted = r.exec.Admitted(o, answer.Object, created)
+	if e != nil && r.exec.Planner != nil {
+		e.Admitted = r.exec.Planner.Admitted(o, answer.Object, created)
 	}
 	return e
 }

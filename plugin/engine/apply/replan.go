@@ -19,7 +19,7 @@ func (a attempt) isOutdated(o *plan.Object, err error) bool {
 		return false
 	case isFieldConflict(err):
 		// The plan saw no conflict, so the other manager wrote its field since.
-		return a.mustCreate(o) || a.exec.Replan != nil
+		return a.mustCreate(o) || a.exec.Planner != nil
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
 		return true
 	default:
@@ -43,13 +43,13 @@ func (a attempt) replan(rep *attemptReport, conflictErr error) bool {
 		rep.done = doneStopped
 		return true
 	}
-	if a.exec.Replan == nil || a.step == stepCreate {
+	if a.exec.Planner == nil || a.step == stepCreate {
 		rep.done = doneFailed
 		rep.err = conflictErr
 		rep.reason = "changed since the diff: " + a.describeError(rep.planned, conflictErr)
 		return true
 	}
-	next, err := a.exec.Replan(a.requests, rep.planned)
+	next, err := a.exec.Planner.Replan(a.requests, rep.planned)
 	if errors.Is(err, errStopped) {
 		rep.done = doneStopped
 		return true
@@ -106,7 +106,7 @@ func (a attempt) followHook() attemptReport {
 	var err error
 	next.FollowsHook = false
 	if next.MappingKnown { // otherwise the plan creates it, which also works after a hook
-		next, err = a.exec.Replan(a.requests, a.planned)
+		next, err = a.exec.Planner.Replan(a.requests, a.planned)
 	}
 	if err != nil {
 		return a.reportFailure(attemptReport{planned: a.planned, step: a.step}, err)

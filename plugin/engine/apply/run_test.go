@@ -63,7 +63,7 @@ func TestRunUpdatesWithThePlannedVersion(t *testing.T) {
 func TestRunRecordsOutcomes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		h.exec.Proof = func(o *plan.Object, live map[string]any) string {
+		h.addPlanner().proof = func(o *plan.Object, live map[string]any) string {
 			return "key of " + o.Ref.Name + " " + (&unstructured.Unstructured{Object: live}).GetResourceVersion()
 		}
 		h.cluster.put(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: same, namespace: x}}`)

@@ -28,7 +28,7 @@ func TestCreateStrategyUpdatesAnObjectCreatedSinceThePlan(t *testing.T) {
 			refused = true
 			return fieldConflict(".data.k")
 		}
-		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) { return over, nil }
+		h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) { return over, nil }
 		o := creates(t, newConfigMap)[0]
 		o.Strategy.Create = rules.CreateOrUpdate
 		r := h.run(o)

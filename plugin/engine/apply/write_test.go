@@ -32,7 +32,7 @@ func changeAfterPlan(t *testing.T, h *harness, change func(*unstructured.Unstruc
 	o := h.cluster.over(t, plan.OpUpdate, newConfigMap)
 	o.Differences = []plan.Difference{{Path: ".data.k", Verdict: plan.VerdictChange, Live: "1", Desired: "2", HasLive: true, HasDesired: true}}
 	h.cluster.change("ConfigMap x/a", change)
-	h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) {
+	h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) {
 		next := h.cluster.over(t, plan.OpUpdate, newConfigMap)
 		next.Differences = append([]plan.Difference(nil), o.Differences...)
 		replan(next)
@@ -172,7 +172,7 @@ func TestConflictWithoutReplan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		o := changeAfterPlan(t, h, elsewhere, nil)
-		h.exec.Replan = nil
+		h.exec.Planner = nil
 		r := h.run(o)
 		assert.Contains(t, of(r, "a").Reason, "changed since the diff: ")
 	})
@@ -182,7 +182,7 @@ func TestConflictWhenPlanningAgainFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		o := changeAfterPlan(t, h, elsewhere, nil)
-		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) { return nil, errors.New("no answer") }
+		h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) { return nil, errors.New("no answer") }
 		r := h.run(o)
 		assert.Equal(t, "changed since the diff, and planning it again failed: no answer", of(r, "a").Reason)
 	})
@@ -203,7 +203,7 @@ func TestUpdateOfADeletedObjectFails(t *testing.T) {
 		h := newHarness(t)
 		o := changeAfterPlan(t, h, elsewhere, func(o *plan.Object) {})
 		h.cluster.remove("ConfigMap x/a")
-		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) {
+		h.addPlanner().replan = func(context.Context, *plan.Object) (*plan.Object, error) {
 			return creates(t, newConfigMap)[0], nil
 		}
 		r := h.run(o)
@@ -231,7 +231,7 @@ func TestCreateThatFindsAnObject(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.refuse = func(string) error { return fieldConflict(".data.k") }
-			h.exec.Replan = func(_ context.Context, o *plan.Object) (*plan.Object, error) {
+			h.addPlanner().replan = func(_ context.Context, o *plan.Object) (*plan.Object, error) {
 				next := *o
 				next.Op = plan.OpRefuse
 				return &next, nil

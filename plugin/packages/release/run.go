@@ -104,7 +104,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 		Client:      r.Cluster,
 		Clock:       r.clock(),
 		Concurrency: r.Concurrency,
-		Replan:      st.replan,
+		Planner:     st.planner,
 		Restore:     r.restoreExchange,
 		Heartbeat:   heartbeat,
 		Policy: apply.Policy{
@@ -244,7 +244,6 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 	}
 	executor := r.executor(&stage{})
 	executor.Policy.Guards = r.id.ownerGuards()
-	executor.Replan = nil
 	result, err := executor.Run(ctx, p, graph)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
@@ -19,11 +20,11 @@ import (
 
 // stage is a planned stage of an action.
 type stage struct {
-	name   nelm.Stage
-	plan   *plan.Plan
-	replan func(context.Context, *plan.Object) (*plan.Object, error)
-	rules  map[object.Ref]nelm.Rules
-	order  stageOrder
+	name    nelm.Stage
+	plan    *plan.Plan
+	planner apply.Planner
+	rules   map[object.Ref]nelm.Rules
+	order   stageOrder
 	// requireAllReady means that the last revision isn't deployed. Then unchanged objects have
 	// to become ready too.
 	requireAllReady bool
@@ -83,7 +84,7 @@ func (s *Service) compareStage(
 		return nil, nil, err
 	}
 	st.plan = result.Plan
-	st.replan = result.Replan
+	st.planner = result
 	return st, applyPackageRules(st.plan, st.rules, id), nil
 }
 
