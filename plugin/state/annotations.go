@@ -67,9 +67,21 @@ const (
 // MayBeFlag reports whether the last apply may have had -n.
 func (o NamespaceOrigin) MayBeFlag() bool { return o == FromFlag || o == "" }
 
-// ResultRunning is the Result of a run between its write-ahead and its end. It stays if the run is
-// killed.
-const ResultRunning = "running"
+// The values of Run.Result.
+const (
+	// ResultRunning is stored from the write-ahead of a run until its end. It stays if the run is killed.
+	ResultRunning = "running"
+	// ResultDone is for a run that succeeded.
+	ResultDone = "done"
+	// ResultPartial is for a run that applied only some of the changes.
+	ResultPartial = "partial"
+	// ResultFailed is for a run that didn't complete.
+	ResultFailed = "failed"
+	// ResultUndone is for a run that failed and was rolled back.
+	ResultUndone = "undone"
+	// ResultInterrupted is for a failed run whose rollback didn't end.
+	ResultInterrupted = "interrupted"
+)
 
 // currentFormat is the last format of docs/reference/upgrading.md that needs a conversion.
 const currentFormat = 4

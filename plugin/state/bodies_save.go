@@ -22,9 +22,9 @@ const bodiesType = "tazuna.pepabo.com/record"
 func (s *Session) saveBodies(ctx context.Context, final bool) {
 	s.mu.Lock()
 	renderings := s.renderingsToSave(final)
-	dirty := s.bodiesDirty || !s.isSaved(renderings)
+	dirty := s.hasUnsavedBodies || !s.isSaved(renderings)
 	entries := s.listBodies()
-	s.bodiesDirty = false
+	s.hasUnsavedBodies = false
 	s.mu.Unlock()
 	if !dirty {
 		return
@@ -41,7 +41,7 @@ func (s *Session) saveBodies(ctx context.Context, final bool) {
 		s.addNotes(fmt.Sprintf("the last-applied bodies could not be saved in Secret %s/%s, so the next diff will be less precise: %s",
 			s.store.RecordNamespace.String(), BodiesName(s.draft.manifest), why))
 		s.mu.Lock()
-		s.bodiesDirty = true // a later save of this run tries again
+		s.hasUnsavedBodies = true // a later save of this run tries again
 		s.mu.Unlock()
 	}
 }

@@ -18,7 +18,7 @@ var ErrRecordNotEmpty = errors.New("the record still lists objects")
 func (s *Session) Delete(ctx context.Context) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	if err := s.holdLock(ctx); err != nil {
+	if err := s.ensureLock(ctx); err != nil {
 		return err
 	}
 	if !s.IsEmpty() {
@@ -46,8 +46,8 @@ func (s *Session) Delete(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.draft, _ = newDraft(s.draft.manifest, nil)
-	s.touched = false
-	s.bodiesDirty = false
+	s.hasChanges = false
+	s.hasUnsavedBodies = false
 	return nil
 }
 
@@ -55,7 +55,7 @@ func (s *Session) Delete(ctx context.Context) error {
 func (s *Session) leaveToNeighbours(ctx context.Context) error {
 	s.mu.Lock()
 	s.isDeleted = true
-	s.touched = false
+	s.hasChanges = false
 	s.info.Renderings = []Rendering{}
 	s.mu.Unlock()
 	err := s.saveConfigMaps(ctx, ResultDone)

@@ -24,7 +24,7 @@ func (s *Session) Inherit(old *Record) {
 	}
 	s.mu.Lock()
 	s.inherited = from.LastRun
-	s.touched = true
+	s.hasChanges = true
 	s.inheritedFreeze = old.Freeze
 	if old.RecordNamespace == s.record.RecordNamespace { // a record must not make a run change one in another namespace
 		s.oldCopy = &OldCopy{old.Manifest, old.Qualifier, old.name, old.LastRun.Time}
@@ -62,7 +62,7 @@ func (c *OldCopy) Address() Address {
 func (s *Session) ForgetOldCopy() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.touched = s.touched || s.oldCopy != nil
+	s.hasChanges = s.hasChanges || s.oldCopy != nil
 	s.oldCopy = nil
 }
 

@@ -12,7 +12,7 @@ func (s *Session) Migrate() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	moved := s.draft.reencode()
-	s.touched = s.touched || moved > 0
+	s.hasChanges = s.hasChanges || moved > 0
 	return moved
 }
 

@@ -29,7 +29,7 @@ func (s *Session) ExpectNewUID(ref object.Ref) {
 	uid := s.bodies[ref].UID
 	if uid != "" {
 		s.outdatedUIDs = append(s.outdatedUIDs, shortenUID(uid))
-		s.begun = true
+		s.hasUnsavedNewObjects = true
 	}
 }
 
@@ -39,7 +39,7 @@ func (s *Session) listOutdatedUIDs() []string {
 	marked.Insert(s.record.LastRun.OutdatedUIDs...)
 	marked.Insert(s.inherited.OutdatedUIDs...)
 	entries := slices.Collect(maps.Values(s.bodies))
-	if s.bodiesDirty { // the Secret with the UIDs may not have been saved
+	if s.hasUnsavedBodies { // the Secret with the UIDs may not have been saved
 		entries = append(entries, s.record.Entries...)
 	}
 	recorded := sets.New[string]()

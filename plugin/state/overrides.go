@@ -7,7 +7,7 @@ import "slices"
 func (s *Session) ReplaceOverrides(origin Origin, renderings []Rendering) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.touched = true
+	s.hasChanges = true
 	s.info.Renderings = s.record.replaceOverrides(renderings)
 	last := s.record.LastRun
 	if last.Result != ResultDone || last.HasFailedChanges { // a RecordOnly run would hide that result

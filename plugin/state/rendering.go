@@ -169,6 +169,6 @@ func (s *Session) EndReleases(result string) {
 	s.info.DeleteHooks = []ReleaseHooks{}
 	s.metadata = Metadata{}
 	s.draft.first().remove(metadataKey)
-	s.failed = true
-	s.bodiesDirty = true
+	s.hasUnsavedFailure = true
+	s.hasUnsavedBodies = true
 }

@@ -28,15 +28,16 @@ type Session struct {
 	isDeleted bool
 	// found has the entries of AnnotationFoundByLabel, including those that were confirmed since.
 	found map[Key]bool
-	// touched says that the run changed something, so its end has to be recorded. bodiesDirty
-	// says that the bodies have to be saved.
-	touched, bodiesDirty bool
-	// begun says that new objects were added to the draft and not saved yet.
-	begun bool
-	// announced says that the record in the cluster shows this run as running.
-	announced bool
-	// failed says that the failure of this run has to be recorded.
-	failed bool
+	// hasChanges is set if the run has changed anything, so that its end must be recorded.
+	hasChanges bool
+	// hasUnsavedBodies is set if the Secrets of the record are out of date.
+	hasUnsavedBodies bool
+	// hasUnsavedNewObjects is set if the draft lists new objects that the stored record lacks.
+	hasUnsavedNewObjects bool
+	// isMarkedRunning is set while the stored record shows this run as running.
+	isMarkedRunning bool
+	// hasUnsavedFailure is set if the stored record doesn't show yet that this run has failed.
+	hasUnsavedFailure bool
 	// hasFailure says that an object has failed, also after that was recorded.
 	hasFailure bool
 	// hasFailedChanges is set by NoteFailedChanges.
@@ -87,8 +88,8 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	s.savedRenderings = rec.Renderings
 	s.metadata = rec.Metadata
 	s.oldCopy = rec.LastRun.OldCopy
-	s.touched = at.succession != nil
-	s.bodiesDirty = at.succession != nil
+	s.hasChanges = at.succession != nil
+	s.hasUnsavedBodies = at.succession != nil
 	if first.annotation(AnnotationEnvironments) != "" && rec.Exists { // the value may be that of another record
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
 	}
@@ -162,7 +163,7 @@ func (s *Session) keepsFailedChanges(result string) bool {
 func (s *Session) Failed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.failed = s.record.Exists && s.info.PlanDigest == ""
+	s.hasUnsavedFailure = s.record.Exists && s.info.PlanDigest == ""
 	s.hasFailure = true
 }
 
@@ -171,9 +172,9 @@ func (s *Session) Describe(info RunInfo) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// The start and the end of a rollback are recorded even if no entry has changed.
-	s.failed = s.failed || (s.info.Result == ResultInterrupted) != (info.Result == ResultInterrupted)
+	s.hasUnsavedFailure = s.hasUnsavedFailure || (s.info.Result == ResultInterrupted) != (info.Result == ResultInterrupted)
 	s.info = info
-	s.touched = s.touched || (s.record.Exists && ((info.Project != "" && s.record.Project != info.Project) ||
+	s.hasChanges = s.hasChanges || (s.record.Exists && ((info.Project != "" && s.record.Project != info.Project) ||
 		(info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))))
 }
 
@@ -182,7 +183,7 @@ func (s *Session) SetResult(result string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.info.Result = result
-	s.failed = true
+	s.hasUnsavedFailure = true
 }
 
 // SetOrigin sets the origin that is saved with this run.
@@ -240,8 +241,8 @@ func (s *Session) Applied(e Entry) {
 	}
 	s.bodies[e.Key.Ref()] = e
 	s.setOwn(e.Key.Ref(), e.ContentHash)
-	s.touched = true
-	s.bodiesDirty = true
+	s.hasChanges = true
+	s.hasUnsavedBodies = true
 }
 
 // Removed drops an entry, because the object was deleted or belongs to another manifest. An entry
@@ -253,10 +254,10 @@ func (s *Session) Removed(k Key) {
 	if other, isShared := s.findInNeighbours(k.Ref()); isShared {
 		s.draft.finish(s.toStoredKey(other.Key), other.ContentHash)
 		delete(s.own, k.Ref())
-		s.touched = true
+		s.hasChanges = true
 		s.draft.first().dirty = true
 	} else if s.draft.drop(k) {
-		s.touched = true
+		s.hasChanges = true
 		if len(s.draft.find(k.Ref())) == 0 {
 			delete(s.own, k.Ref())
 		}
@@ -264,7 +265,7 @@ func (s *Session) Removed(k Key) {
 	e, ok := s.bodies[k.Ref()]
 	if ok && e.Key == k {
 		delete(s.bodies, k.Ref())
-		s.bodiesDirty = true
+		s.hasUnsavedBodies = true
 	}
 }
 
@@ -276,7 +277,7 @@ func (s *Session) Forget(d DamagedEntry) error {
 	if err := s.draft.dropDamaged(d); err != nil {
 		return err
 	}
-	s.touched = true
+	s.hasChanges = true
 	return nil
 }
 

@@ -33,16 +33,16 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 	defer s.saving.Unlock()
 	s.mu.Lock()
 	for _, k := range wanted {
-		s.begun = s.draft.begin(s.toStoredKey(k)) || s.begun
+		s.hasUnsavedNewObjects = s.draft.begin(s.toStoredKey(k)) || s.hasUnsavedNewObjects
 		ref := keptNamespace(k, s.draft.find(k.Ref())).Ref()
 		_, isListed := s.own[ref]
 		if s.own != nil && !isListed {
 			s.own[ref] = ""
-			s.begun = true
+			s.hasUnsavedNewObjects = true
 		}
 	}
-	needed := s.begun || (len(wanted) > 0 && !s.isParent())
-	s.touched = s.touched || needed
+	needed := s.hasUnsavedNewObjects || (len(wanted) > 0 && !s.isParent())
+	s.hasChanges = s.hasChanges || needed
 	s.mu.Unlock()
 	if !needed {
 		return nil
@@ -52,7 +52,7 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.announced = true
+	s.isMarkedRunning = true
 	return nil
 }
 
@@ -62,8 +62,8 @@ func (s *Session) Announce(hiding map[object.Ref]bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hiding = hiding
-	s.begun = s.record.Exists
-	s.touched = s.touched || s.record.Exists
+	s.hasUnsavedNewObjects = s.record.Exists
+	s.hasChanges = s.hasChanges || s.record.Exists
 }
 
 // isParent reports whether the first ConfigMap is the ApplySet parent of all entries. KEP-3659
