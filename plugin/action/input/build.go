@@ -32,12 +32,12 @@ type BuildOptions struct {
 	// History returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
 	History func(manifest, namespace string) builder.History
-	// HelmUpgrade and HideValues are those of build.Builder.
+	// HelmUpgrade and HideValues are those of builder.Builder.
 	HelmUpgrade *builder.HelmUpgrade
 	HideValues  func(values map[string]any)
 	// Images has more arguments of --image for each manifest. Those of the source take precedence.
 	Images map[string]override.Images
-	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
+	// isComparison and allowsUnread set Constants and AllowsUnread of builder.Builder.
 	isComparison, allowsUnread bool
 }
 

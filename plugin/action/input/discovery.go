@@ -22,7 +22,7 @@ type chartCluster struct {
 	err          error
 }
 
-// Capabilities implements build.Cluster.
+// Capabilities implements builder.Cluster.
 func (c *chartCluster) Capabilities(ctx context.Context) (chart.Capabilities, error) {
 	c.once.Do(func() { c.capabilities, c.err = c.readCapabilities(ctx) })
 	return c.capabilities, c.err
@@ -51,7 +51,7 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 	}, nil
 }
 
-// Lookup implements build.Cluster.
+// Lookup implements builder.Cluster.
 func (c *chartCluster) Lookup(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
 	return c.client.Lookup(ctx, apiVersion, kind, namespace, name)
 }

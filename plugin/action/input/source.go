@@ -83,7 +83,7 @@ type Source struct {
 	// Environment and Lenient are options for reading a tazuna.yaml.
 	Environment string
 	Lenient     bool
-	// IsEnvironmentEmpty and Qualifier are those of a target.Request. SplitNames sets Qualifier.
+	// IsEnvironmentEmpty and Qualifier are those of a targeting.Request. SplitNames sets Qualifier.
 	IsEnvironmentEmpty bool
 	Qualifier          *string
 	// Offline downloads nothing. NoCache ignores the cache. RemoteBases allows kustomizations to

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
@@ -17,127 +17,192 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// foundDrift is the drift of a record, with the objects that were compared.
-type foundDrift struct {
+// Drift is a difference between a live object and its last-applied body in the record. This file finds it for status.
+
+// recordDrift is the drift of the objects of one record.
+type recordDrift struct {
+	// objects may lack an object without drift.
 	objects map[object.Ref]facts.ObjectDrift
-	// unknown is set if the comparison has failed or can't be made.
+	// unknown is the reason why the record couldn't be compared, or "".
 	unknown string
 	notes   []string
+}
 
+// cachedDrift is a result with the inputs that it was computed from.
+type cachedDrift struct {
 	record *state.Record
 	live   map[state.Key]inventory.Found
+	result recordDrift
 }
 
-// findDrift compares a record with live objects. It reuses the last result while only the status of
-// objects changes, as in a rollout.
-func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
-	switch {
-	case !r.Drift || r.pod != nil:
-		return &foundDrift{}
-	case rec.LastRun.Result == state.ResultRunning:
-		return &foundDrift{unknown: inventory.UnrecordedRun}
+// findDrift compares a record with its live objects. status --watch calls it at each change of an object. So it reuses
+// the last result if only the status of objects has changed, as in a rollout.
+func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) recordDrift {
+	isWanted := r.Drift && r.pod == nil
+	if !isWanted {
+		return recordDrift{}
 	}
+	if rec.LastRun.Result == state.ResultRunning {
+		return recordDrift{unknown: inventory.UnrecordedRun}
+	}
+
 	r.driftsMu.Lock()
-	found := cmp.Or(r.drifts[rec.Address()], &foundDrift{})
-	r.drifts[rec.Address()] = found
+	cached := r.drifts[rec.Address()]
 	r.driftsMu.Unlock()
-	hasChanged := func(e state.Entry) bool {
-		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
+
+	result := cached.result
+	if !cached.isValidFor(rec, live) {
+		result = r.compareRecord(ctx, rec, live)
 	}
-	if found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, hasChanged) {
-		*found = *r.compareRecord(ctx, rec, live)
-	}
-	found.record = rec
-	found.live = live
-	return found
+
+	r.driftsMu.Lock()
+	defer r.driftsMu.Unlock()
+	r.drifts[rec.Address()] = cachedDrift{record: rec, live: live, result: result}
+	return result
 }
 
-// isSameSpec reports whether two versions of an object differ at most in their status. Both may be nil.
-func isSameSpec(a, b *unstructured.Unstructured) bool {
+// isValidFor is false after a failed comparison, so that the next call tries again.
+func (c cachedDrift) isValidFor(rec *state.Record, live map[state.Key]inventory.Found) bool {
+	if c.record != rec || c.result.unknown != "" {
+		return false
+	}
+	for _, e := range rec.Entries {
+		if !isEqualExceptStatus(c.live[e.Key].Object, live[e.Key].Object) {
+			return false
+		}
+	}
+	return true
+}
+
+// isEqualExceptStatus compares two versions of an object. nil stands for a missing object.
+func isEqualExceptStatus(a, b *unstructured.Unstructured) bool {
 	if a == nil || b == nil || a == b {
 		return a == b
 	}
-	return a.GetUID() == b.GetUID() && (a.GetResourceVersion() == b.GetResourceVersion() ||
-		object.Equal(compare.WithoutStatus(compare.Normalize(a.Object)), compare.WithoutStatus(compare.Normalize(b.Object))))
+	if a.GetUID() != b.GetUID() {
+		return false
+	}
+	if a.GetResourceVersion() == b.GetResourceVersion() {
+		return true
+	}
+	return object.Equal(compare.WithoutStatus(compare.Normalize(a.Object)), compare.WithoutStatus(compare.Normalize(b.Object)))
 }
 
-// compareRecord only sends requests for objects that were written since the record found them unchanged.
-func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
-	out := &foundDrift{objects: map[object.Ref]facts.ObjectDrift{}}
-	comparison := r.newComparison(rec)
-	decided := map[object.Ref]bool{}
+// compareRecord decides about as many objects as it can without a request, and then compares the fields of the others.
+func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) recordDrift {
+	out := recordDrift{objects: map[object.Ref]facts.ObjectDrift{}}
 	for _, e := range rec.Entries {
-		ref := e.Key.Ref()
-		found := live[e.Key]
-		switch {
-		case found.Err != nil:
-			out.objects[ref] = facts.ObjectDrift{Unknown: found.Err.Error()}
-		case found.Object == nil:
-			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, rules.Judge{}).Status == inventory.Missing}
-		case planner.IsUntouched(e, found.Object, &r.Rules):
-		case inventory.HasHashedValues(e):
-			hasher, err := r.source.Hasher(ctx, rec.Address())
-			comparison.Hasher = hasher
-			if err == nil || (e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey)) { // the original tool hashes without a key
-				continue
-			}
-			out.objects[ref] = facts.ObjectDrift{Unknown: err.Error()}
-		default:
-			continue
+		drift, isDecided := r.decideByMetadata(e, live[e.Key])
+		if isDecided {
+			out.objects[e.Key.Ref()] = drift
 		}
+	}
+
+	// The record has only hashes of secret values. Comparing them needs the key of the hashes.
+	comparison := r.newComparison(rec)
+	hashed := slice.Filter(out.selectUndecided(rec).Entries, inventory.HasHashedValues)
+	if len(hashed) > 0 {
+		hasher, keyErr := r.source.Hasher(ctx, rec.Address())
+		comparison.Hasher = hasher
+		for _, e := range hashed {
+			if !canCompareHashes(e, keyErr) {
+				out.objects[e.Key.Ref()] = facts.ObjectDrift{Unknown: keyErr.Error()}
+			}
+		}
+	}
+
+	undecided := out.selectUndecided(rec)
+	if len(undecided.Entries) == 0 {
+		return out
+	}
+	drift, err := comparison.DriftFrom(ctx, undecided, live)
+	if err != nil { // the objects that could be compared still count
+		out.unknown = err.Error()
+	}
+	out.notes = drift.Notes
+	ourManager := cmp.Or(rec.FieldManager, plan.DefaultFieldManager)
+	for _, o := range drift.Objects {
+		out.objects[o.Key.Ref()] = toObjectDrift(o, live[o.Key].Object, ourManager)
+	}
+	return out
+}
+
+// decideByMetadata decides about an object that is unreadable, missing, or not written since the last apply.
+func (r *Set) decideByMetadata(e state.Entry, live inventory.Found) (drift facts.ObjectDrift, isDecided bool) {
+	if live.Err != nil {
+		return facts.ObjectDrift{Unknown: live.Err.Error()}, true
+	}
+	if live.Object == nil {
+		wasApplied := e.ContentHash != ""
+		shouldExist := inventory.Judge(e, live, rules.Judge{}).Status == inventory.Missing
+		return facts.ObjectDrift{IsDeleted: wasApplied && shouldExist}, true
+	}
+	if planner.IsUntouched(e, live.Object, &r.Rules) {
+		return facts.ObjectDrift{}, true
+	}
+	return facts.ObjectDrift{}, false
+}
+
+// selectUndecided returns a copy of the record with only the entries that have no result yet.
+func (d recordDrift) selectUndecided(rec *state.Record) *state.Record {
+	decided := map[object.Ref]bool{}
+	for ref := range d.objects {
 		decided[ref] = true
 	}
-	rest := rec.Without(decided)
-	if len(rest.Entries) > 0 {
-		drift, err := comparison.DriftFrom(ctx, rest, live)
-		maps.Copy(out.objects, toDrifts(drift, live, cmp.Or(rec.FieldManager, plan.DefaultFieldManager)))
-		out.notes = drift.Notes
-		if err != nil {
-			out.unknown = err.Error()
-		}
-	}
-	return out
+	return rec.Without(decided)
 }
 
-func toDrifts(
-	drift facts.ManifestDrift, live map[state.Key]inventory.Found, manager string,
-) map[object.Ref]facts.ObjectDrift {
-	out := map[object.Ref]facts.ObjectDrift{}
-	for _, o := range drift.Objects {
-		switch {
-		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
-			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: inventory.UnrecordedRun}
-		case o.Status == inventory.Drifted:
-			out[o.Key.Ref()] = facts.ObjectDrift{Planned: &o.Planned, Added: o.Added}
-		case o.Status == inventory.Gone:
-			out[o.Key.Ref()] = facts.ObjectDrift{IsDeleted: true}
-		default:
-			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: o.Reason}
-		}
+// canCompareHashes takes the error of reading the key. An entry without a body needs no key. It comes from the original
+// tazuna, which hashes whole objects without one.
+func canCompareHashes(e state.Entry, keyErr error) bool {
+	if keyErr == nil {
+		return true
 	}
-	return out
+	return e.LastApplied() == nil && errors.Is(keyErr, state.ErrNoHashKey)
 }
 
-// isWrittenBy reports whether a manager has applied a differing value, and no other manager has written one.
-func isWrittenBy(manager string, live *unstructured.Unstructured, differences []plan.Difference) bool {
-	if live == nil || slices.ContainsFunc(differences, func(d plan.Difference) bool { return len(d.Authors) > 0 }) {
+// toObjectDrift converts the result of comparing an object's fields. live may be nil.
+func toObjectDrift(o facts.DriftedObject, live *unstructured.Unstructured, ourManager string) facts.ObjectDrift {
+	if o.Status == inventory.Gone {
+		return facts.ObjectDrift{IsDeleted: true}
+	}
+	if o.Status != inventory.Drifted {
+		return facts.ObjectDrift{Unknown: o.Reason}
+	}
+	// A run writes the objects before it saves the record. Until then, its own changes look like drift.
+	if isOnlyChangedBy(ourManager, live, o.Planned.Differences) {
+		return facts.ObjectDrift{Unknown: inventory.UnrecordedRun}
+	}
+	return facts.ObjectDrift{Planned: &o.Planned, Added: o.Added}
+}
+
+// isOnlyChangedBy reports whether a field manager owns one of the differing fields, and no other manager has written any.
+func isOnlyChangedBy(manager string, live *unstructured.Unstructured, differences []plan.Difference) bool {
+	hasOtherAuthor := func(d plan.Difference) bool { return len(d.Authors) > 0 }
+	if live == nil || slices.ContainsFunc(differences, hasOtherAuthor) {
 		return false
 	}
 	owners, err := compare.Owners(live.Object)
-	if err != nil { // without owners, the difference stays drift
+	if err != nil { // without readable managedFields, the difference counts as drift
 		return false
 	}
-	applied := compare.Ownership{Manager: manager, Entries: owners}.Owned().Leaves()
+	owned := compare.Ownership{Manager: manager, Entries: owners}.Owned().Leaves()
 	return slices.ContainsFunc(differences, func(d plan.Difference) bool {
-		for n := len(d.At); n > 0 && d.HasLive; n-- { // an atomic value is owned as a whole
-			if applied.Has(d.At[:n]) {
-				return true
-			}
-		}
-		return false
+		return d.HasLive && hasPathOrParent(owned, d.At)
 	})
+}
+
+// hasPathOrParent also looks at the parents, because a manager owns an atomic list or map as a whole.
+func hasPathOrParent(set *fieldpath.Set, path fieldpath.Path) bool {
+	for length := len(path); length > 0; length-- {
+		if set.Has(path[:length]) {
+			return true
+		}
+	}
+	return false
 }
 
 // newComparison returns a comparison without a hash key.
@@ -152,7 +217,8 @@ func (r *Set) newComparison(rec *state.Record) inventory.Comparison {
 	}
 }
 
-// CompareWithLive returns the drift of a record, as inventory.Comparison.Drift does.
+// CompareWithLive reads the live objects of a record, and compares the fields of all of them. Unlike findDrift, it takes
+// no shortcut and keeps no result.
 func (r *Set) CompareWithLive(ctx context.Context, rec *state.Record) (facts.ManifestDrift, error) {
 	hasher, keyErr := r.source.Hasher(ctx, rec.Address())
 	if keyErr != nil && !hasher.IsKeyLost && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {

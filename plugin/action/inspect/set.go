@@ -68,7 +68,7 @@ type Set struct {
 	isFollowing bool
 	// pod is set if the Filter names a Pod that no record lists.
 	pod      *ownedPod
-	drifts   map[state.Address]*foundDrift
+	drifts   map[state.Address]cachedDrift
 	driftsMu sync.Mutex
 }
 
@@ -169,7 +169,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		changes:      map[state.Key]foundChange{},
 		pasts:        map[state.Address]foundPast{},
 		differences:  map[state.Key]foundDifferences{},
-		drifts:       map[state.Address]*foundDrift{},
+		drifts:       map[state.Address]cachedDrift{},
 	}
 	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole, histories: &r.histories}
 	return r, err

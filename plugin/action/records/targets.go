@@ -222,7 +222,7 @@ func (k *Lookup) CheckAssumed(t targeting.Target) error {
 }
 
 // FindOnlyNamespace returns the namespace of -n if it selects only a part of a record, or else "". See
-// target.IsMixed.
+// targeting.IsMixed.
 func (k *Lookup) FindOnlyNamespace(ctx context.Context, t targeting.Target, rec *state.Record) (string, error) {
 	used := rec.Namespaces()
 	if !t.IsInstallation || len(used) < 2 || !slices.Contains(used, t.TypedNamespace) {

@@ -17,7 +17,7 @@ type scopes struct {
 	err error
 }
 
-// Namespaced implements build.Scoper. known is false for kinds that the cluster doesn't serve or
+// Namespaced implements builder.Scoper. known is false for kinds that the cluster doesn't serve or
 // can't look up. The plan decides whether that is an error.
 func (s *scopes) Namespaced(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
 	if s.err != nil {

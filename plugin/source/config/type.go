@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
-// Type describes a manifest type for the reader of tazuna.yaml. Package build lists all
+// Type describes a manifest type for the reader of tazuna.yaml. Package builder lists all
 // types.
 type Type struct {
 	// Name is the value of the key type.

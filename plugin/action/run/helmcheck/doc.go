@@ -1,11 +1,12 @@
 // Package helmcheck decides what helm upgrade --install will fail on, for diff --from helm
 // (docs/reference/from-helm.md#failures). Package run reads the facts.
 //
-//	release.go   a pending release, the chart's kubeVersion, a missing namespace
-//	apis.go      API versions that the cluster doesn't serve
-//	objects.go   immutable fields, conflicts and objects of other owners, as the planner has found them
-//	simulation.go what the hooks do to the objects with their names, and obstacles.go: which of those stop Helm
-//	failure.go   turns each [Failure] into a finding
+//	release.go      a pending release, the chart's kubeVersion, a missing namespace
+//	apis.go         API versions that the cluster doesn't serve
+//	objects.go      immutable fields, conflicts and objects of other owners, as the planner has found them
+//	simulation.go   what the hooks do to the objects with their names
+//	obstacles.go    which of those objects stop Helm
+//	failure.go      turns each [Failure] into a finding
 //
 // # Invariants
 //

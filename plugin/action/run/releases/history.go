@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// history tells charts whether they are installed or upgraded. It implements build.History for one
+// history tells charts whether they are installed or upgraded. It implements builder.History for one
 // manifest. A saved plan takes precedence over the record.
 type history struct {
 	set      Set
@@ -33,7 +33,7 @@ func (h history) key(r builder.Release) helm.Key {
 	return newKey(r)
 }
 
-// Revision implements build.History.
+// Revision implements builder.History.
 func (h history) Revision(r builder.Release) (revision int, known bool) {
 	if s, ok := h.findSaved(r); ok {
 		return s.Revision, s.Exists
@@ -52,7 +52,7 @@ func (h history) Revision(r builder.Release) (revision int, known bool) {
 	return 1, false
 }
 
-// Exists implements build.History. A release that Helm has installed exists too.
+// Exists implements builder.History. A release that Helm has installed exists too.
 func (h history) Exists(ctx context.Context, r builder.Release) (bool, error) {
 	if s, ok := h.findSaved(r); ok {
 		return s.Exists, nil
@@ -65,7 +65,7 @@ func (h history) Exists(ctx context.Context, r builder.Release) (bool, error) {
 	return listed[key] > 0, err
 }
 
-// HelmRevision implements build.History. It is 0 if the user may not read Helm's releases.
+// HelmRevision implements builder.History. It is 0 if the user may not read Helm's releases.
 func (h history) HelmRevision(ctx context.Context, r builder.Release) (int, error) {
 	last, recorded := findRendering(h.set.Records[h.manifest], r)
 	_, isSaved := h.findSaved(r)

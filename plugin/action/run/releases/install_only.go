@@ -66,7 +66,7 @@ func installOnlyRules(release string, of builder.Release, paths [][]any, objects
 	return out
 }
 
-// rulePath converts a path of build.InstallOnly. The values of a Secret are always compared as data.
+// rulePath converts a path of builder.InstallOnly. The values of a Secret are always compared as data.
 func rulePath(path []any) rules.RulePath {
 	var out rules.RulePath
 	for i, part := range path {

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Owns implements build.History. Helm marks neither hooks, nor the CRDs of crds/, nor the Namespace that it creates.
+// Owns implements builder.History. Helm marks neither hooks, nor the CRDs of crds/, nor the Namespace that it creates.
 func (h history) Owns(release helm.Key, live map[string]any) bool {
 	rec := h.set.Records[h.manifest]
 	if rec == nil {

@@ -35,7 +35,7 @@ type Finder struct {
 	Past   Past
 	// FieldManager is the manager of the record's releases.
 	FieldManager string
-	// Commands spells the commands for the record. It is a target.Target.
+	// Commands spells the commands for the record. It is a targeting.Target.
 	Commands Commands
 	Now      time.Time
 }

@@ -25,7 +25,7 @@ func respectEnvironments(ctx context.Context, s *subject) error {
 	}
 	claims, err := s.planner.Claims(ctx, s.Ref)
 	if apierrors.IsForbidden(err) {
-		s.noteUnchecked("whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + s.record.RecordNamespace.String())
+		s.addSkippedCheck("whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + s.record.RecordNamespace.String())
 		return nil
 	}
 	for _, claim := range claims {
@@ -38,10 +38,10 @@ func respectEnvironments(ctx context.Context, s *subject) error {
 		case isLasting(claim.Address) && !isLasting(s.record.Address()):
 			s.SetOp(plan.OpRefuse, other+" has the object with different content: give it another name in previews, or leave it out")
 		case s.entry.ContentHash != "" || claim.IsUnclear || hasContent(claims, s.ContentHash):
-			s.caution(plan.TypeOwnership, "it is shared with "+other+", which gets this change too")
+			s.addCaution(plan.TypeOwnership, "it is shared with "+other+", which gets this change too")
 		case s.planner.Policy.ForceConflicts:
 			s.TakenFrom = append(s.TakenFrom, claim.Address)
-			s.caution(plan.TypeOwnership, "it is taken over from "+other)
+			s.addCaution(plan.TypeOwnership, "it is taken over from "+other)
 		default:
 			s.RefuseUnless(plan.ForceConflicts, other+" has the object with different content: give it another name in each environment or installation, or take it over with --force-conflicts")
 		}

@@ -24,7 +24,7 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 		}
 		s.RefuseUnless(plan.Adopt, text+": "+advice)
 	default:
-		s.caution(plan.TypeOwnership, text+", so another team may still deploy it")
+		s.addCaution(plan.TypeOwnership, text+", so another team may still deploy it")
 	}
 	return nil
 }

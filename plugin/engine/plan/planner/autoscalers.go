@@ -27,7 +27,7 @@ func checkAutoscalerRead(s *subject, err error) error {
 		return fmt.Errorf("find its autoscaler: %w", err)
 	}
 	if err != nil {
-		s.noteUnchecked("which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
+		s.addSkippedCheck("which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
 			s.planner.Actor.DescribeDenial("list them"))
 	}
 	return nil

@@ -44,7 +44,7 @@ func complete(ctx context.Context, d *draft) error {
 	}
 	readBindings(ctx, d)
 	listManifests(d)
-	collectRemarks(d)
+	collectFindings(d)
 	planDeletions(d, guards)
 	dropForeignEntries(d)
 	cmp.Or(d.planner.Settings, &plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)

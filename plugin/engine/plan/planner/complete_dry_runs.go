@@ -48,7 +48,7 @@ func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []p
 	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
 	causes, err := refusal.FindCauses(ctx, d.plan.Objects, d.pods)
 	if err != nil && len(causes) == 0 {
-		s.noteUnchecked("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error()))
+		s.addSkippedCheck("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error()))
 	}
 	for _, cause := range causes {
 		wait := plan.Wait{For: cause.Ref, Until: plan.UntilWritten, Purpose: plan.ForAdmission}

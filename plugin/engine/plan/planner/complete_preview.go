@@ -47,7 +47,7 @@ func confinePreview(d *draft) {
 		case !hasOwn:
 			s.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
 		case s.Op == plan.OpCreate:
-			s.caution(plan.TypeOwnership, place+", but the preview creates this object there")
+			s.addCaution(plan.TypeOwnership, place+", but the preview creates this object there")
 		case s.Op == plan.OpNone || s.changesOnlyLabel():
 			s.SetOp(plan.OpSkip, "")
 			s.AddFinding(plan.Note(plan.TypeOwnership, "%s, so the preview uses this object without adopting it", place))

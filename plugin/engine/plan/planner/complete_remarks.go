@@ -6,26 +6,45 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
-// collectRemarks adds the cautions about single objects to the plan, and the questions without an
-// answer. Repeated items are only reported with a write, because an unchanged object may be cached.
-func collectRemarks(d *draft) {
+// The planner works on many objects in parallel. So each object collects its own messages for the user, and
+// collectFindings copies them into the plan at the end. They are printed after the diff, even if the object is unchanged.
+
+// collectFindings adds the messages of all objects to the plan.
+func collectFindings(d *draft) {
 	for _, s := range d.subjects {
-		for _, r := range s.repeats {
-			if s.Op.Writes() && !r.hasEffect {
-				s.caution(plan.TypeInput, r.text+": the entry without an effect is left out")
-			}
-		}
+		warnAboutDuplicateItems(s)
 		d.plan.Findings.Add(s.planFindings...)
 	}
 }
 
-// caution adds a remark about a likely mistake. The plan shows it even if the object is unchanged.
-func (s *subject) caution(findingType, text string) {
-	f := plan.Caution(findingType, "%s: %s: %s", s.Desired.Origin, s.Ref, s.Scrub(text))
-	s.planFindings = append(slices.Clip(s.planFindings), f.In(s.Manifest).About(s.Ref))
+// warnAboutDuplicateItems reports the list items that the planner has dropped because another item has the same key,
+// such as a variable that a container sets twice.
+func warnAboutDuplicateItems(s *subject) {
+	// Later runs may take an unchanged object from a cache, and skip the search for such items.
+	// The message shouldn't depend on that cache, so it only comes with a write.
+	if !s.Op.Writes() {
+		return
+	}
+	for _, item := range s.repeats {
+		if !item.hasEffect {
+			s.addCaution(plan.TypeInput, item.text+": the entry without an effect is left out")
+		}
+	}
 }
 
-// noteUnchecked adds a question without an answer. Many objects may have the same one.
-func (s *subject) noteUnchecked(question string) {
-	s.planFindings = append(slices.Clip(s.planFindings), plan.NotChecked(plan.TypePermission, "not checked: %s", question))
+// addCaution reports a likely mistake in the object, with its file and line. It masks the text. A caution stops no run.
+func (s *subject) addCaution(findingType, text string) {
+	finding := plan.Caution(findingType, "%s: %s: %s", s.Desired.Origin, s.Ref, s.Scrub(text))
+	s.addPlanFinding(finding.In(s.Manifest).About(s.Ref))
+}
+
+// addSkippedCheck reports a check that couldn't be made, usually because the user lacks a permission. The text completes
+// "not checked: …". The finding names no object, so that the same text from many objects is printed once.
+func (s *subject) addSkippedCheck(text string) {
+	s.addPlanFinding(plan.NotChecked(plan.TypePermission, "not checked: %s", text))
+}
+
+// addPlanFinding never writes into the old slice, because a copy of the subject may share it.
+func (s *subject) addPlanFinding(finding plan.Finding) {
+	s.planFindings = append(slices.Clip(s.planFindings), finding)
 }

@@ -82,7 +82,7 @@ type subject struct {
 	// previous is the version that the diff of a new versioned object is based on.
 	previous previousVersion
 	// repeats were dropped from the desired object. planFindings are for the plan, see
-	// collectRemarks.
+	// collectFindings.
 	repeats      []repeat
 	planFindings plan.Findings
 	// served is nil unless the object is read in another API version, because the run adds the desired one.

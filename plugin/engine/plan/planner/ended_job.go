@@ -81,7 +81,7 @@ func keepJobRemoved(s *subject, end readiness.JobEnd) {
 		f := plan.NotChecked(plan.TypeReadiness, "%s: %s; %s", s.Ref, plan.UnseenJobReason, plan.UnseenJobAdvice)
 		s.planFindings.Add(f.In(s.Manifest).About(s.Ref))
 	case end == readiness.JobFailed:
-		s.caution(plan.TypeReadiness, "the restored Job has failed, and only apply runs it again")
+		s.addCaution(plan.TypeReadiness, "the restored Job has failed, and only apply runs it again")
 	case s.planner.Restores:
 		s.AddFinding(plan.Note(plan.TypeComparison, "the restored Job has already run, so it isn't created again"))
 	default:

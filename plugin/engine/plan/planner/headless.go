@@ -2,7 +2,6 @@ package planner
 
 import (
 	"context"
-	"slices"
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
@@ -25,7 +24,7 @@ func noteHeadless(_ context.Context, s *subject) error {
 	note := plan.Note(plan.TypeComparison,
 		"%s stays headless, because an update can't remove clusterIP: None. To give it an address, delete it with kubectl, and %s",
 		s.Ref.Brief(), step)
-	s.planFindings = append(slices.Clip(s.planFindings), note.In(s.Manifest).About(s.Ref))
+	s.addPlanFinding(note.In(s.Manifest).About(s.Ref))
 	// An object with an ignored difference isn't cached, so later runs repeat the note.
 	s.Hidden = append(s.Hidden, plan.Difference{
 		At:      clusterIPPath(),

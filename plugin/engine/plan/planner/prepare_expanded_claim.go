@@ -29,10 +29,10 @@ func leaveExpandedSize(_ context.Context, s *subject) error {
 	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
 		c.leave(p, "the PVC was expanded in the cluster, and can't shrink")
 		if c.policy.Restores {
-			s.caution(plan.TypeInput, fmt.Sprintf("the PVC can't shrink to %v, so it keeps %v", desired.V, live.V))
+			s.addCaution(plan.TypeInput, fmt.Sprintf("the PVC can't shrink to %v, so it keeps %v", desired.V, live.V))
 			return nil
 		}
-		s.caution(plan.TypeInput, fmt.Sprintf("the PVC was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files",
+		s.addCaution(plan.TypeInput, fmt.Sprintf("the PVC was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files",
 			live.V, desired.V))
 	}
 	return nil

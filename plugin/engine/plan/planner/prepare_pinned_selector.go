@@ -30,7 +30,7 @@ func pinsToNoPod(ctx context.Context, s *subject, m grownMap) (bool, error) {
 	case cluster.ReadFailed:
 		return false, fmt.Errorf("find the Pods that its selector is pinned to: %w", err)
 	case cluster.ReadDenied:
-		s.noteUnchecked("whether the Services in namespace " + s.Ref.Namespace + " keep their Pods, because " + s.planner.Actor.DescribeDenial("list Pods or their owners"))
+		s.addSkippedCheck("whether the Services in namespace " + s.Ref.Namespace + " keep their Pods, because " + s.planner.Actor.DescribeDenial("list Pods or their owners"))
 		return false, nil
 	}
 	isPinned := kinds.ReadLabels(m.added).AsSelectorPreValidated()
