@@ -152,20 +152,45 @@ func (f Finder) addRoot(c *Cause, root Root) {
 	}
 }
 
-// findInApplication returns the cause of the first workload that isn't ready. The conditions of the
+// findInApplication returns the cause of the most telling workload that isn't ready. The conditions of the
 // Application only repeat its reason.
 func (f Finder) findInApplication(ctx context.Context, app object.Ref, reported string) (c Cause) {
 	workloads, err := f.Pods.ListApplicationWorkloads(ctx, app)
-	for _, workload := range workloads {
-		if readiness.Of(workload).State != readiness.Ready {
-			return f.Find(ctx, workload, reported)
-		}
+	if workload := ChooseWorkload(ctx, f.Pods, workloads, nil); workload != nil {
+		return f.Find(ctx, workload, reported)
 	}
 	if err != nil {
 		c.ReadErr = err
 		c.Details = []string{"its workloads can't be read: " + f.Logs.Scrub(err.Error())}
 	}
 	return c
+}
+
+// ChooseWorkload returns the most telling workload that isn't ready, or nil. It prefers those in failed. Then it
+// skips the workloads that are only starting, or that wait for a broken one.
+func ChooseWorkload(
+	ctx context.Context, reader *pods.Reader, workloads []*unstructured.Unstructured, failed []object.Ref,
+) *unstructured.Unstructured {
+	unready := slice.Reject(workloads, func(u *unstructured.Unstructured) bool { return readiness.Of(u).State == readiness.Ready })
+	if len(unready) == 0 {
+		return nil
+	}
+	for _, live := range unready {
+		if slices.Contains(failed, object.RefOf(live.Object)) {
+			return live
+		}
+	}
+	for _, live := range unready {
+		all, err := reader.Find(ctx, live)
+		if err != nil || slices.ContainsFunc(readiness.JudgePods(live, all), needsRepair) { // the cause names the error
+			return live
+		}
+	}
+	return unready[0]
+}
+
+func needsRepair(t readiness.Trouble) bool {
+	return t.IsBroken() || t.IsUnscheduled() || t.NeedsDeletion
 }
 
 func (f Finder) scrub(lists ...[]string) {

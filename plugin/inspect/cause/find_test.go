@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -106,4 +107,28 @@ func TestSummaryStartsWithTheMostTellingLine(t *testing.T) {
 	assert.Equal(t, []string{"exit code 2", "in Pod p"}, summarize(" "))
 	trouble.Ending = readiness.KilledByProbe
 	assert.Equal(t, []string{"exit code 2", "log: bye", "in Pod p"}, summarize("bye"))
+}
+
+func TestApplicationIsExplainedByItsBrokenWorkload(t *testing.T) {
+	const workload = `
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: %[1]s, namespace: shop, uid: %[1]s, labels: {%[2]s: app}}
+spec: {replicas: 1, selector: {matchLabels: {app: %[1]s}}}
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: %[1]s-0
+  namespace: shop
+  labels: {app: %[1]s}
+  ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: %[1]s, uid: %[1]s, controller: true}]
+spec: {containers: [{name: c}]}
+status: {phase: Pending, containerStatuses: [{name: c, state: {waiting: {reason: %[3]s}}}]}`
+	objects := "{apiVersion: deckhouse.io/v1alpha1, kind: Application, metadata: {name: app, namespace: shop}}" +
+		fmt.Sprintf(workload, "api", kinds.InstanceLabel, "ContainerCreating") +
+		fmt.Sprintf(workload, "store", kinds.InstanceLabel, "ImagePullBackOff")
+	found := findFirst(t, &stub.Reader{Objects: fixture.Objects(t, objects)}, "")
+	assert.Regexp(t, "store-0.*ImagePullBackOff", found.Headline)
 }

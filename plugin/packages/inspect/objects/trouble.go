@@ -2,9 +2,6 @@ package objects
 
 import (
 	"context"
-	"slices"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
@@ -12,8 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // FindWorkloadCause explains the most telling workload of an application that isn't ready. It prefers
@@ -24,37 +19,14 @@ func (a *Applications) FindWorkloadCause(
 	reader := pods.NewSurvey(a.Client, 1)
 	ref := object.Ref{Group: api.Group, Kind: kinds.Application.Kind, Namespace: app.Namespace, Name: app.Name}
 	all, listErr := reader.ListApplicationWorkloads(ctx, ref)
-	unready := slice.Reject(all, func(u *unstructured.Unstructured) bool { return readiness.Of(u).State == readiness.Ready })
-	if len(unready) == 0 {
+	live := cause.ChooseWorkload(ctx, reader, all, failed)
+	if live == nil {
 		return workload, cause.Cause{ReadErr: listErr}, nil
 	}
 	logs, err := a.newLogReader(ctx, app, masker)
 	if err != nil {
 		return workload, cause.Cause{}, err
 	}
-	live := chooseWorkload(ctx, reader, unready, failed)
 	finder := cause.Finder{Pods: reader, Logs: logs, ShowsLogs: true}
 	return object.RefOf(live.Object), finder.Find(ctx, live, ""), nil
-}
-
-// chooseWorkload skips the workloads that are only starting, or that wait for a broken one.
-func chooseWorkload(
-	ctx context.Context, reader *pods.Reader, unready []*unstructured.Unstructured, failed []object.Ref,
-) *unstructured.Unstructured {
-	for _, live := range unready {
-		if slices.Contains(failed, object.RefOf(live.Object)) {
-			return live
-		}
-	}
-	for _, live := range unready {
-		all, err := reader.Find(ctx, live)
-		if err != nil || slices.ContainsFunc(readiness.JudgePods(live, all), needsRepair) { // the cause names the error
-			return live
-		}
-	}
-	return unready[0]
-}
-
-func needsRepair(t readiness.Trouble) bool {
-	return t.IsBroken() || t.IsUnscheduled() || t.NeedsDeletion
 }
