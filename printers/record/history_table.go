@@ -3,7 +3,6 @@ package record
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -152,15 +151,12 @@ func (c Change) keepsCharts(older []Change) bool {
 	return i >= 0 && len(c.Charts) > 0 && slices.Equal(c.listCharts(), older[i].listCharts())
 }
 
-// longHash matches a digest or a commit. Its group is the start that tells it from others.
-var longHash = regexp.MustCompile(`([0-9a-f]{12})[0-9a-f]{20,}`)
-
 // summarizeImages leaves out the registry, and shortens a hash. Several images with one tag are counted.
 func (c Change) summarizeImages() string {
 	var versions []string
 	images := map[string][]string{}
-	for _, image := range c.Images {
-		short := longHash.ReplaceAllString(path.Base(image), "$1…")
+	for _, image := range wording.ShortenHashes(c.Images...) {
+		short := path.Base(image)
 		version := short[strings.IndexAny(short, ":@")+1:]
 		if images[version] == nil {
 			versions = append(versions, version)
