@@ -113,15 +113,7 @@ func measureWord(text string, from int, commands []shell.Span) (length int, isWh
 
 // BreakAt returns the number of bytes for a line of a value, in which every blank counts.
 func BreakAt(text string, columns int) int {
-	end := 0
-	for end < len(text) {
-		cluster, width := ansi.FirstGraphemeCluster(text[end:], ansi.GraphemeWidth)
-		columns -= width
-		if columns < 0 && end > 0 {
-			break
-		}
-		end += len(cluster)
-	}
+	end := CountFittingBytes(text, columns)
 	for _, marks := range []string{" ", ".,/"} {
 		i := strings.LastIndexAny(text[:end], marks)
 		if end < len(text) && i > end/2 {
@@ -139,4 +131,18 @@ func MiddleCut(name string, columns int) string {
 	}
 	head := max(columns-2, 0) / 2 // a wide character at the cut may take one more column
 	return ansi.Truncate(name, head, "") + "…" + ansi.TruncateLeft(name, width-head, "")
+}
+
+// CountFittingBytes returns the length of the start of a text that fits into some columns. It is at least one character.
+func CountFittingBytes(text string, columns int) int {
+	end := 0
+	for end < len(text) {
+		cluster, width := ansi.FirstGraphemeCluster(text[end:], ansi.GraphemeWidth)
+		columns -= width
+		if columns < 0 && end > 0 {
+			break
+		}
+		end += len(cluster)
+	}
+	return end
 }

@@ -29,10 +29,12 @@ type Block struct {
 
 // ListBlocks returns the parts of the changes view, for a screen that arranges them itself. If fullView is
 // set, equal changes and warnings are shown once, and fullView names the key that lists all objects.
+// Otherwise no change is counted.
 func ListBlocks(r *report.Plan, options printers.Options, fullView string) []Block {
 	o := newLayout(r, options)
 	var entries []*entry
 	if fullView == "" {
+		o.isFullView = true
 		entries = o.groupEach(o.entries(r))
 	} else {
 		o.fullView = fullView

@@ -153,7 +153,10 @@ func (o layout) describeContent(e *entry) {
 		return
 	}
 	all := e.object.ListPermissions()
-	shown := all[:min(len(all), maxNewPermissions)]
+	shown := all
+	if !o.isFullView {
+		shown = all[:min(len(all), maxNewPermissions)]
+	}
 	items, _ := o.describeChanges(e.object, shown)
 	e.items = append(e.items, items...)
 	if more := len(all) - len(shown); more > 0 {

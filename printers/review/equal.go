@@ -140,7 +140,9 @@ func (o layout) merge(r repetition, members []*entry) item {
 		isCounted = r.mergeHunks(&it, places) && isCounted
 	case it.brief == nil && r.hasSeveralValues():
 		it.brief = r.describeAlternatives()
-	case !slices.ContainsFunc(r, func(c occurrence) bool { return c.item.change.Position != it.change.Position }):
+	case r.hasSeveralPositions():
+		it.addRemark("inserted at different positions")
+	default:
 		it = it.withPosition()
 	}
 	if isCounted && it.isField() {
@@ -155,6 +157,11 @@ func (it item) withPosition() item {
 		it.addRemark(fmt.Sprint("inserted as item ", it.change.Position))
 	}
 	return it
+}
+
+func (r repetition) hasSeveralPositions() bool {
+	first := r[0].item.change.Position
+	return slices.ContainsFunc(r, func(c occurrence) bool { return c.item.change.Position != first })
 }
 
 // mergeHunks lists the lines of the occurrences if they are few. Otherwise it reports that they need a count.

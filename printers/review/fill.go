@@ -1,9 +1,8 @@
 package review
 
 import (
+	"slices"
 	"strings"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -15,36 +14,52 @@ func (s styled) fill(columns, indent int) []styled {
 		return []styled{s}
 	}
 	text := s.String()
+	rest := slices.Clone(s)
 	var out []styled
-	lead := 0
-	for at := 0; at < len(text); lead = indent {
-		end, next := s.findBreak(text, at, max(columns-lead, 2), max(columns-indent, 2))
-		out = append(out, append(blanks(lead), s.slice(at, end)...))
-		at = next
+	for lead := 0; text != ""; lead = indent {
+		end, next := rest.findBreak(text, max(columns-lead, 2), max(columns-indent, 2))
+		out = append(out, append(blanks(lead), rest.slice(0, end)...))
+		text = text[next:]
+		rest = rest.dropBytes(next)
 	}
 	return out
 }
 
-// findBreak returns the end of the line that starts at a byte of the text, and the start of the next line.
-func (s styled) findBreak(text string, from, room, nextRoom int) (end, next int) {
-	limit := from + countFitting(text[from:], room)
+// dropBytes returns a line without its start. It overwrites a piece of the line.
+func (s styled) dropBytes(n int) styled {
+	for len(s) > 0 && len(s[0].Text) <= n {
+		n -= len(s[0].Text)
+		s = s[1:]
+	}
+	if len(s) > 0 {
+		s[0].Text = s[0].Text[n:]
+	}
+	return s
+}
+
+// findBreak returns the end of the first line, and the start of the second one. text is s.String().
+func (s styled) findBreak(text string, room, nextRoom int) (end, next int) {
+	limit := printers.CountFittingBytes(text, room)
 	if limit == len(text) {
 		return limit, limit
 	}
-	for _, blank := range listBlanks(text[from:], limit-from) {
-		if startsWithWholeWord(text[from+blank+1:], nextRoom) {
-			return from + len(strings.TrimSuffix(text[from:from+blank], " ")), from + blank + 1
+	for _, blank := range listBlanks(text, limit) {
+		if startsWithWholeWord(text[blank+1:], nextRoom) {
+			return len(strings.TrimSuffix(text[:blank], " ")), blank + 1
 		}
 	}
-	end = from + printers.BreakAt(text[from:], room)
+	end = printers.BreakAt(text, room)
 	at := 0
 	for _, p := range s {
 		at += len(p.Text)
-		if at <= limit && at > (from+limit)/2 {
+		if at > limit {
+			break
+		}
+		if at > limit/2 {
 			end = at
 		}
 	}
-	return from + len(strings.TrimRight(text[from:end], " ")), end
+	return len(strings.TrimRight(text[:end], " ")), end
 }
 
 // listBlanks returns the blanks up to an offset at which a line may end, the best one first. The new side of a change,
@@ -75,20 +90,6 @@ func listBlanks(text string, limit int) []int {
 
 // startsWithWholeWord reports whether the first word of a text fits into some columns. An arrow belongs to its word.
 func startsWithWholeWord(text string, columns int) bool {
-	fitting := countFitting(text, columns)
+	fitting := printers.CountFittingBytes(text, columns)
 	return fitting == len(text) || strings.Contains(strings.TrimPrefix(text[:fitting+1], "→ "), " ")
-}
-
-// countFitting returns the number of bytes that fit into some columns. It is at least one character.
-func countFitting(text string, columns int) int {
-	end := 0
-	for end < len(text) {
-		cluster, width := ansi.FirstGraphemeCluster(text[end:], ansi.GraphemeWidth)
-		columns -= width
-		if columns < 0 && end > 0 {
-			break
-		}
-		end += len(cluster)
-	}
-	return end
 }

@@ -90,7 +90,8 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"many-versions-take-six-rows":       {8, []string{"more versions", "and 28 more"}, nil},
 		"generated-name-is-one-entry":       {5, []string{"which is deleted", "30s → 10s", "Deployment web, worker"}, nil},
 		"masked-values-stay-apart":          {8, nil, []string{"3 Secrets", "staple"}},
-		"new-name-is-no-new-content":        {10, []string{"same content as old-reader", "+ get on nodes"}, []string{"get on secrets", "same content as old-login"}},
+		"new-name-is-no-new-content":        {15, []string{"same content as old-reader", "same content", "+ get on nodes", "+ get on events"}, []string{"get on secrets"}},
+		"similar-changes-stay-apart":        {14, []string{"at different positions", "template.spec.resources.limits.cpu  4 → 5", `80 → "80"`}, nil},
 		"own-names-and-deletions":           {16, []string{ownName, "default → admin", "- 30 ConfigMaps"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -196,4 +197,64 @@ func TestLargeBlockNamesADozenWorkloadsOnce(t *testing.T) {
 		all[i].Differences = nil
 	}
 	assert.Contains(t, show(t, Review, 200, &report.Plan{Objects: all}), "restarts the Pods of web-28, web-29\n")
+}
+
+func newRole(rules ...any) report.Object {
+	return report.Object{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "Role", Name: "a", Op: plan.OpCreate, After: map[string]any{"rules": rules}}
+}
+
+func newRule(group string, names ...any) any {
+	return map[string]any{"apiGroups": []any{group}, "resources": []any{"keys"}, "verbs": []any{"get"}, "resourceNames": names}
+}
+
+func TestLongPermissionIsNotCut(t *testing.T) {
+	var names []any
+	for i := range 12 {
+		names = append(names, fmt.Sprintf("name-%060d-end", i))
+	}
+	screen := shownBy(t, Review, 100, newRole(newRule("vault.example", names...)))
+	assert.Equal(t, len(names), strings.Count(screen, "-end"))
+	assert.Contains(t, screen, "(vault.example)")
+}
+
+func TestBlocksWithoutAFullerViewCountNothing(t *testing.T) {
+	var rules []any
+	for i := range maxNewPermissions + 1 {
+		rules = append(rules, newRule(fmt.Sprint("group", i), "main"))
+	}
+	for name, r := range map[string]*report.Plan{
+		"role":   {Objects: []report.Object{newRole(rules...)}},
+		"schema": loadChange(t, "schema-details-are-counted"),
+		"text":   loadChange(t, "moved-blocks-in-a-text"),
+	} {
+		assert.Contains(t, fmt.Sprint(ListBlocks(r, printers.Options{Columns: 200}, "d")), "(d shows them)", name)
+		assert.NotContains(t, fmt.Sprint(ListBlocks(r, printers.Options{Columns: 200}, "")), "shows them", name)
+	}
+}
+
+func TestBlockWithoutLinesHasNoToggleInHTML(t *testing.T) {
+	var all []report.Object
+	for _, name := range []string{"a", "b"} {
+		o := updateOf(name, "", "")
+		o.Before["metadata"] = map[string]any{"labels": map[string]any{"version": "1"}}
+		o.After["metadata"] = map[string]any{"labels": map[string]any{"version": "2"}}
+		all = append(all, o)
+	}
+	assert.Regexp(t, `<div class="entry".*version labels.*</div>`, shownBy(t, HTML, 0, all...))
+}
+
+func TestLineOfManyPiecesKeepsItsTextAndStyles(t *testing.T) {
+	var line styled
+	for range 50_000 {
+		line = append(line, piece{"same,", styleOld}, piece{"changed", styleOldWord})
+	}
+	texts := map[style]*strings.Builder{"": {}, styleOld: {}, styleOldWord: {}}
+	for _, row := range line.fill(5, 0) {
+		for _, p := range row {
+			texts[p.Style].WriteString(p.Text)
+		}
+	}
+	assert.Equal(t, 50_000, strings.Count(texts[styleOld].String(), "same,"))
+	assert.Equal(t, 50_000, strings.Count(texts[styleOldWord].String(), "changed"))
+	assert.Equal(t, "changed", line[1].Text, "the line itself stays unchanged")
 }

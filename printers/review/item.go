@@ -54,6 +54,10 @@ func (o layout) describeChanges(r report.Object, changes []report.Change) ([]ite
 	var counts minorCounts
 	labels := newLabeler(r)
 	for _, c := range changes {
+		if o.isFullView {
+			items = append(items, o.describeChange(labels, c))
+			continue
+		}
 		if class := r.ClassifyMinor(c); class != report.NotMinor {
 			counts[class]++
 			continue
@@ -90,6 +94,8 @@ func (o layout) describeChange(labels labeler, c report.Change) item {
 		it.brief = styled{{Text: "renamed from "}, {formatValue(c.Before), styleOld}}
 	case c.Reordered:
 		it.label = it.label.with(", order")
+	case c.IsPermission:
+		it.brief = describePermission(c)
 	case isCiphertext(r, c):
 		it.brief = describeCiphertext(c)
 	case c.IsChecksum() && c.IsRoutine():
@@ -110,6 +116,14 @@ func (o layout) describeChange(labels labeler, c report.Change) item {
 
 func (it *item) addRemark(text string) {
 	it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+text, "; "), cmp.Or(it.remark.Style, styleNote)}
+}
+
+// describePermission never cuts the sentence, since its end has names and the API group.
+func describePermission(c report.Change) styled {
+	if c.After.OK {
+		return as(styleNew, "+ "+formatValue(c.After))
+	}
+	return as(styleOld, "- "+formatValue(c.Before))
 }
 
 // isCiphertext reports whether a change is about the encrypted values of a SealedSecret. Each has hundreds of random characters.

@@ -101,6 +101,9 @@ func cutSteps(path report.Path, keys ...string) (rest report.Path, found bool) {
 
 // labelPodSpec only names a container if the Pod has several, or a field of the same name.
 func (l labeler) labelPodSpec(path report.Path) label {
+	if path[0].Name == "resources" { // it would look like the field of the only container
+		return append(label{{text: "template.spec"}}, labelSteps(path)...)
+	}
 	isInContainer := len(path) > 2 && path[1].IsItem && (path[0].Name == "containers" || path[0].Name == "initContainers")
 	if !isInContainer {
 		return labelSteps(path)

@@ -32,6 +32,8 @@ type layout struct {
 	twins    report.Twins
 	// fullView is the flag or key that shows all that the view only counts.
 	fullView string
+	// isFullView is set for a screen that has no fuller view, and so counts nothing.
+	isFullView bool
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {

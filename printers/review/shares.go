@@ -112,8 +112,9 @@ func (r restarts) newSharedBlock(s *share) *entry {
 	case restartsAll:
 		minNames = maxRestartNames
 	}
+	isComplete := r.addNames(block, minNames)
 	var listed []*entry
-	if isComplete := r.addNames(block, minNames); isComplete || restartsAll {
+	if isComplete || restartsAll {
 		listed = s.members
 	}
 	fact, rows := r.describe(r.newNamer(s.members), restarted, listed)

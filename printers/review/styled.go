@@ -56,6 +56,9 @@ func (s styled) width() int { return ansi.StringWidth(s.String()) }
 func (s styled) slice(from, to int) styled {
 	var out styled
 	for _, p := range s {
+		if to <= 0 {
+			break
+		}
 		a := max(from, 0)
 		b := min(to, len(p.Text))
 		if a < b {

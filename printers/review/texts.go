@@ -135,16 +135,13 @@ func (t editedText) split(repeats map[changeKey]int, context int) []hunk {
 	return slices.Concat(bare, findHunks(base, t.after, rest, context))
 }
 
-// describeLines returns a text such as "line 7" or "lines 7, 12", or "".
+// describeLines returns a text such as "line 7" or "lines 7, 12".
 func describeLines(lines []int) string {
 	numbers := make([]string, len(lines))
 	for i, line := range lines {
 		numbers[i] = fmt.Sprint(line)
 	}
-	switch len(lines) {
-	case 0:
-		return ""
-	case 1:
+	if len(lines) == 1 {
 		return "line " + numbers[0]
 	}
 	return "lines " + strings.Join(numbers, ", ")

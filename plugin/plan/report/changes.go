@@ -19,6 +19,8 @@ type Change struct {
 	Reordered bool
 	// Renamed is set if the values are the old and the new name of an item. Path has the new one.
 	Renamed bool
+	// IsPermission is set if the only value is a sentence with permissions that a role gains or loses.
+	IsPermission bool
 	// Position counts from 1. It is set for a mapping that is inserted before others into a list without keys.
 	Position int
 	// Difference is the most urgent difference that the change shows. It is empty if the plan has

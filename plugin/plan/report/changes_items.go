@@ -22,6 +22,8 @@ type listItem struct {
 	step  Step
 	// name is the key, the flag or the title. It may be empty, and only a key is unique.
 	name string
+	// key is the field that names the item, with its value. It is nil in a list without keys.
+	key map[string]any
 	// text is the same for equal items of a list without keys.
 	text      string
 	flagValue fields.Value
@@ -33,7 +35,12 @@ func listByKey(list []any, key string) []*listItem {
 	items := make([]*listItem, len(list))
 	for i, value := range list {
 		name := itemName(value, key)
-		items[i] = &listItem{value: withoutKey(value, key), step: Step{Name: name, IsItem: true}, name: name}
+		items[i] = &listItem{
+			value: withoutKey(value, key),
+			step:  Step{Name: name, IsItem: true},
+			name:  name,
+			key:   map[string]any{key: asMap(value)[key]},
+		}
 	}
 	return items
 }

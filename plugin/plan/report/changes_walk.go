@@ -130,8 +130,11 @@ func (w walker) walkItem(list Path, old, item *listItem) []Change {
 		return []Change{{Path: path, Before: fields.Some(old.value), After: fields.Some(item.value)}}
 	}
 	changes := w.walk(path, fields.Some(old.value), fields.Some(item.value))
-	if step.ByPosition || old.name == item.name {
+	if step.ByPosition {
 		return changes
+	}
+	if old.name == item.name { // 80 and "80" give the same name
+		return append(w.walkMaps(path, old.key, item.key), changes...)
 	}
 	return slices.Insert(changes, 0, Change{Path: path, Before: fields.Some(old.name), After: fields.Some(item.name), Renamed: true})
 }

@@ -14,7 +14,7 @@ import (
 const (
 	// maxRulePermissions limits the product of the lists in one rule. A role with a larger rule is compared field by field.
 	maxRulePermissions = 20000
-	// maxSentenceResources keeps a sentence short enough that no view cuts it.
+	// maxSentenceResources limits the resources and the names in one sentence.
 	maxSentenceResources = 12
 )
 
@@ -46,10 +46,10 @@ func comparePermissions(oldRules, newRules any) []Change {
 	path := Path{{Name: "rules"}}
 	var out []Change
 	for _, text := range describeMissing(before, after) {
-		out = append(out, Change{Path: path, Before: fields.Some(text)})
+		out = append(out, Change{Path: path, Before: fields.Some(text), IsPermission: true})
 	}
 	for _, text := range describeMissing(after, before) {
-		out = append(out, Change{Path: path, After: fields.Some(text)})
+		out = append(out, Change{Path: path, After: fields.Some(text), IsPermission: true})
 	}
 	return out
 }

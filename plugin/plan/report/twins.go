@@ -4,7 +4,9 @@ import (
 	"maps"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Twins has the names of the deleted objects of a report, by their content.
@@ -22,7 +24,7 @@ func (r *Plan) Twins() Twins {
 	return out
 }
 
-// Find returns the name of a deleted object that only differs from a new one in its metadata, or "".
+// Find returns the name of a deleted object that only differs from a new one in its name and the values of its labels, or "".
 func (t Twins) Find(o Object) string {
 	if len(t) == 0 || o.Op != plan.OpCreate {
 		return ""
@@ -36,7 +38,11 @@ func (o Object) identifyContent(body map[string]any) string {
 	for _, key := range []string{"apiVersion", "kind", "metadata"} {
 		delete(content, key)
 	}
-	text := encodeValue([]any{o.APIVersion, o.Kind, o.Namespace, content})
+	// Annotations configure an Ingress, and a label can add a role to another one.
+	metadata := asMap(body["metadata"])
+	labels := maps.Clone(asMap(metadata["labels"]))
+	delete(labels, state.PartOfLabel) // only a live object has it
+	text := encodeValue([]any{o.APIVersion, o.Kind, o.Namespace, metadata["annotations"], fields.SortedKeys(labels), content})
 	if len(content) == 0 || mask.HasPlaceholder(text) {
 		return ""
 	}
