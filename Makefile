@@ -32,6 +32,9 @@ LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.go
 # The version of Kubernetes for demo, test, test-rest, test-promises, test-stress, test-race, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
 export KUBERNETES ?= any
 
+# The stages of `make test-all`, in their order. test/tools/test.sh describes them.
+STAGES := main rest stress race oldest newest controlplane demos windows
+
 # Where `make cluster` keeps its control plane.
 CLUSTER ?= .cluster
 FUZZTIME ?= 20s
@@ -85,8 +88,9 @@ test: build ## Run all unit and integration tests, and the main scripts
 	@sh test/tools/test.sh main
 
 .PHONY: test-all
-test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
-	@sh test/tools/test.sh main rest stress race oldest newest controlplane demos windows
+test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes (SKIP='main rest' leaves out stages)
+	$(if $(filter-out $(STAGES),$(SKIP)),$(error SKIP takes these stages: $(STAGES)))
+	@sh test/tools/test.sh $(filter-out $(SKIP),$(STAGES))
 
 .PHONY: test-rest
 test-rest: build ## Run the other scripts and the documents

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs stages of the tests, and ends with the skipped tests and the counts:
+# Runs stages of the tests, and ends with the slowest tests, the skipped ones and the counts:
 #
 #	[KUBERNETES=VERSION] sh test/tools/test.sh STAGE...
 #

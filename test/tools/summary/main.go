@@ -10,7 +10,7 @@ import (
 )
 
 func main() {
-	total := flag.Bool("total", false, "Print only the skipped and failed tests, and the counts")
+	total := flag.Bool("total", false, "Print only the slowest, skipped and failed tests, and the counts")
 	flag.Parse()
 	if err := run(os.Stdin, os.Stdout, *total); err != nil {
 		fmt.Fprintln(os.Stderr, "summary:", err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -12,6 +13,8 @@ import (
 const (
 	// maxNames is the number of tests that a line names for one reason to skip.
 	maxNames = 3
+	// maxSlowest is the number of slow tests at the end of a run.
+	maxSlowest = 10
 	// A long output is shown with its first and last lines. A crash is at the start, and the failed
 	// line of a script at the end.
 	maxFirstLines, maxLastLines = 30, 80
@@ -20,6 +23,8 @@ const (
 // event is a line of `go test -json`.
 type event struct {
 	Action, Package, Test, Output string
+	// Elapsed has the seconds of a test that has ended.
+	Elapsed float64
 }
 
 // id names a test, or a package if test is empty.
@@ -45,10 +50,12 @@ type tally struct {
 	ended   map[id]result
 	// reasons has the message of each skipped test, and the failed line of each failed script.
 	reasons map[id]string
+	// seconds has the longest run of each test.
+	seconds map[id]float64
 }
 
 func newTally() *tally {
-	return &tally{running: map[id][]string{}, ended: map[id]result{}, reasons: map[id]string{}}
+	return &tally{running: map[id][]string{}, ended: map[id]result{}, reasons: map[id]string{}, seconds: map[id]float64{}}
 }
 
 // add notes an event and returns the text to print for it.
@@ -60,6 +67,7 @@ func (t *tally) add(e event) string {
 	case "start", "run", "output":
 		t.running[key] = append(t.running[key], e.Output)
 	case "skip", "pass", "fail":
+		t.seconds[key] = max(t.seconds[key], e.Elapsed)
 		return t.end(key, results[e.Action])
 	}
 	return ""
@@ -143,5 +151,34 @@ func (t *tally) format() string {
 		lines = append(lines, fmt.Sprintf("skipped %d: %s (%s)\n", len(names), reason, shown))
 	}
 	slices.Sort(lines)
-	return strings.Join(lines, "") + fmt.Sprintf("%d passed, %d failed, %d skipped\n", counts[passed], counts[failed], counts[skipped])
+	total := fmt.Sprintf("%d passed, %d failed, %d skipped\n", counts[passed], counts[failed], counts[skipped])
+	return t.formatSlowest() + strings.Join(lines, "") + total
+}
+
+// formatSlowest lists the slowest tests. It is empty if no test has taken a measurable time.
+func (t *tally) formatSlowest() string {
+	var slow []id
+	for key, seconds := range t.seconds {
+		if key.test != "" && seconds > 0 && !t.isCountedInParent(key) {
+			slow = append(slow, key)
+		}
+	}
+	slices.SortFunc(slow, func(a, b id) int {
+		return cmp.Or(cmp.Compare(t.seconds[b], t.seconds[a]), cmp.Compare(a.String(), b.String()))
+	})
+	var text strings.Builder
+	for _, key := range slow[:min(len(slow), maxSlowest)] {
+		fmt.Fprintf(&text, "slow: %6.1f s  %s\n", t.seconds[key], key)
+	}
+	return text.String()
+}
+
+// isCountedInParent reports whether a subtest's time is part of its parent's. Go doesn't add that of a parallel one.
+func (t *tally) isCountedInParent(key id) bool {
+	for parent := path.Dir(key.test); parent != "." && parent != "/"; parent = path.Dir(parent) {
+		if t.seconds[id{key.pkg, parent}] >= t.seconds[key] {
+			return true
+		}
+	}
+	return false
 }
