@@ -97,7 +97,7 @@ func (s *Session) chooseResult(isFinal bool) string {
 		return s.info.Result
 	case isFinal:
 		return ResultDone
-	default:
+	default: // only a run that has succeeded makes a final save
 		return ResultFailed
 	}
 }

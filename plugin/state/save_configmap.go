@@ -10,6 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
+// One manifest can have several records, for example one for each environment. Its Qualifier tells them apart, and is
+// empty if there is no environment. Usually each record has its own ConfigMaps, but several records can also share
+// them (doc.go). annotations.go describes each annotation that this file writes.
+
 // buildConfigMap returns the ConfigMap of a shard as the session wants it. It keeps the labels and annotations of other
 // tools. The caller holds s.mu.
 func (s *Session) buildConfigMap(sh *shard, result string) map[string]any {
@@ -46,15 +50,16 @@ func (s *Session) buildConfigMap(sh *shard, result string) map[string]any {
 func (s *Session) annotateShard(annotations map[string]string, sh *shard, result string) {
 	annotations[AnnotationManifest] = s.draft.manifest
 	annotations[AnnotationLastRun] = s.describeRun(result).encode()
-	if s.record.name != "" { // the ConfigMap of a further environment isn't named after the manifest
+	if s.record.hasOwnName() {
 		setOrDelete(annotations, AnnotationRecordOf, s.record.Manifest)
 	}
 
-	// If the records of several environments share the ConfigMap, members says which entry belongs to which.
+	// A shared ConfigMap says for each entry which record it belongs to. Any other names its only environment.
 	members := s.encodeMembers(sh)
+	isShared := members != ""
 	setOrDelete(annotations, AnnotationMembers, members)
 	delete(annotations, AnnotationEnvironment)
-	if members == "" {
+	if !isShared {
 		setOrDelete(annotations, AnnotationEnvironment, s.record.Qualifier)
 	}
 }
@@ -71,11 +76,12 @@ func (s *Session) annotateFacts(annotations map[string]string, first *shard, res
 	setOrDelete(annotations, AnnotationChartDefinitions, strings.Join(own.ChartDefinitions, ","))
 	setOrDelete(annotations, annotationFreezes, s.encodeFreezes(first))
 
-	// If several records share the ConfigMap, this annotation has the facts of each.
-	allFacts := s.encodeFacts(own)
-	setOrDelete(annotations, AnnotationEnvironments, allFacts)
+	// A shared ConfigMap also has the facts of all its records, as JSON.
+	factsOfAll := s.encodeFacts(own)
+	isShared := factsOfAll != ""
+	setOrDelete(annotations, AnnotationEnvironments, factsOfAll)
 	delete(annotations, AnnotationInstallation)
-	if own.IsInstallation && allFacts == "" {
+	if own.IsInstallation && !isShared {
 		annotations[AnnotationInstallation] = "true"
 	}
 }
@@ -93,7 +99,7 @@ func (s *Session) collectFacts(result string) facts {
 	if s.info.IsInstallation != nil {
 		own.IsInstallation = *s.info.IsInstallation
 	}
-	if s.record.Qualifier == "" { // the first installation of a manifest isn't marked
+	if s.record.Qualifier == "" { // the flag says that the qualifier is a namespace, and not an environment
 		own.IsInstallation = false
 	}
 	if s.info.CreatedNamespaces != nil {
@@ -108,7 +114,8 @@ func (s *Session) collectFacts(result string) facts {
 	return own
 }
 
-// annotateContents stores what a reader must know about the shards and their entries.
+// annotateContents stores the number and the size of the shards. It also lists the objects that have secret values, and
+// those that were only found by their label.
 func (s *Session) annotateContents(annotations map[string]string, result string) {
 	delete(annotations, AnnotationShards)
 	count := s.draft.count()
@@ -138,11 +145,12 @@ func (s *Session) markAsApplySet(annotations, oldLabels map[string]string, name 
 	return labels
 }
 
+// markProject stores the name of the tazuna.yaml that has the manifest.
 func (s *Session) markProject(annotations, labels map[string]string) {
 	if s.info.Project == "" {
 		return
 	}
-	if s.record.name != "" { // with the label, older versions would take it for the record of a removed manifest
+	if s.record.hasOwnName() { // with a label, older versions would take it for the record of a removed manifest
 		annotations[ProjectLabel] = s.info.Project
 		return
 	}
@@ -184,6 +192,9 @@ func (s *Session) newRun(result string) Run {
 		HasFailedChanges: s.keepsFailedChanges(result),
 	}
 }
+
+// hasOwnName reports whether the ConfigMaps have another name than the manifest. Only its first record has that name.
+func (a Address) hasOwnName() bool { return a.name != "" }
 
 // setOrDelete stores no empty value.
 func setOrDelete(annotations map[string]string, key, value string) {

@@ -10,15 +10,18 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
+// A changed text of several lines, such as a file in a ConfigMap, is shown as hunks: its changed lines with the unchanged
+// ones around them, as in diff -u. An edit that many texts have is shown without those lines, so that it appears once.
+
 const (
-	// minBareRepeats is how often an edit must occur to lose its context.
+	// minBareRepeats is how often an edit must occur in a plan to be shown bare, without the lines around it.
 	minBareRepeats = 5
 	// minDocumentLines is the number of changed lines from which a text is also compared as YAML.
 	minDocumentLines = 20
 )
 
-// splitDocument returns the changed fields of a text in YAML or JSON, if they take less than half of the rows of its
-// changed lines. That happens if blocks move. Otherwise it returns nil.
+// splitDocument compares a text in YAML or JSON field by field. It returns the changed fields if showing them takes less
+// than half as many lines as the hunks would, for example because blocks have moved. Otherwise it returns nil.
 func splitDocument(it item) []report.Change {
 	if !it.isText() || !it.change.IsRoutine() {
 		return nil
@@ -46,7 +49,7 @@ func splitDocument(it item) []report.Change {
 type editedText struct {
 	before, after []string
 	edits         []linediff.Edit
-	// keys has the key of each edit, without its context.
+	// keys identifies each edit by its field and its changed words. Equal edits in other texts have the same key.
 	keys []changeKey
 }
 
@@ -107,32 +110,41 @@ func (o layout) splitTexts(entries []*entry) {
 	}
 }
 
-// split returns the frequent edits without context, and then the hunks of the others. These treat the frequent
-// edits as done.
+// split returns a bare hunk for each frequent edit, and then the usual hunks for the other edits.
+//
+// The usual hunks must not show the frequent edits again. So they compare the new text with base, which is the old text
+// with the frequent edits already made.
 func (t editedText) split(repeats map[changeKey]int, context int) []hunk {
 	var bare []hunk
-	var rest []linediff.Edit
 	var base []string
-	at := 0
+	var editsOfBase []linediff.Edit
+	copied := 0 // the number of lines of the old text that base has passed
 	for i, e := range t.edits {
-		base = append(base, t.before[at:e.A0]...)
-		at = e.A1
-		if repeats[t.keys[i]] >= minBareRepeats && !isMasked(t.listRows(e)) {
+		base = append(base, t.before[copied:e.A0]...)
+		copied = e.A1
+		isFrequent := repeats[t.keys[i]] >= minBareRepeats
+		if isFrequent && !isMasked(t.listRows(e)) { // masked lines may look equal and differ
 			bare = append(bare, hunk{rows: t.listRows(e), lines: []int{e.B0 + 1}, id: fmt.Sprint("bare ", t.keys[i].words)})
 			base = append(base, t.after[e.B0:e.B1]...)
 			continue
 		}
 		start := len(base)
 		base = append(base, t.before[e.A0:e.A1]...)
-		if last := len(rest) - 1; last >= 0 && rest[last].A1 == start {
-			rest[last].A1 = len(base)
-			rest[last].B1 = e.B1
-		} else {
-			rest = append(rest, linediff.Edit{A0: start, A1: len(base), B0: e.B0, B1: e.B1})
-		}
+		editsOfBase = appendEdit(editsOfBase, linediff.Edit{A0: start, A1: len(base), B0: e.B0, B1: e.B1})
 	}
-	base = append(base, t.before[at:]...)
-	return slices.Concat(bare, findHunks(base, t.after, rest, context))
+	base = append(base, t.before[copied:]...)
+	return slices.Concat(bare, findHunks(base, t.after, editsOfBase, context))
+}
+
+// appendEdit joins an edit with the last one if no line lies between them.
+func appendEdit(edits []linediff.Edit, next linediff.Edit) []linediff.Edit {
+	last := len(edits) - 1
+	if last < 0 || edits[last].A1 != next.A0 {
+		return append(edits, next)
+	}
+	edits[last].A1 = next.A1
+	edits[last].B1 = next.B1
+	return edits
 }
 
 // describeLines returns a text such as "line 7" or "lines 7, 12".

@@ -41,7 +41,7 @@ type cachedDrift struct {
 // findDrift compares a record with its live objects. status --watch calls it at each change of an object. So it reuses
 // the last result if only the status of objects has changed, as in a rollout.
 func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) recordDrift {
-	isWanted := r.Drift && r.pod == nil
+	isWanted := r.Drift && r.pod == nil // the status of a single Pod shows no drift
 	if !isWanted {
 		return recordDrift{}
 	}

@@ -6,10 +6,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
-// The planner works on many objects in parallel. So each object collects its own messages for the user, and
-// collectFindings copies them into the plan at the end. They are printed after the diff, even if the object is unchanged.
+// A finding is a message for the user. The planner works on many objects in parallel, so each object collects its own
+// findings. collectFindings copies them into the plan at the end. They are printed even if the object is unchanged.
 
-// collectFindings adds the messages of all objects to the plan.
+// collectFindings adds the findings of all objects to the plan.
 func collectFindings(d *draft) {
 	for _, s := range d.subjects {
 		warnAboutDuplicateItems(s)
@@ -21,7 +21,7 @@ func collectFindings(d *draft) {
 // such as a variable that a container sets twice.
 func warnAboutDuplicateItems(s *subject) {
 	// Later runs may take an unchanged object from a cache, and skip the search for such items.
-	// The message shouldn't depend on that cache, so it only comes with a write.
+	// The finding shouldn't depend on that cache, so it only comes with a write.
 	if !s.Op.Writes() {
 		return
 	}
