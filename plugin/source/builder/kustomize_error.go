@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // explain shortens kustomize's error and removes secrets. If kustomize reports a
@@ -21,6 +22,9 @@ func (r *reading) explain(err error) error {
 	places := r.findPositions(text)
 	if len(places) > 1 {
 		text += "; defined at " + strings.Join(places, "; and ")
+	}
+	if strings.Contains(text, "external plugins disabled") {
+		text += "\nPlugins of kustomize aren't run. Files that SOPS has encrypted need none, see " + manual.SOPS
 	}
 	return errors.New(text)
 }

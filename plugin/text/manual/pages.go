@@ -11,6 +11,7 @@ const (
 	BackToHelm       = base + "guides/adopt-and-leave.md#back-to-helm"
 	Environments     = base + "guides/environments.md"
 	RBAC             = base + "reference/rbac.md"
+	SOPS             = base + "reference/tazuna-yaml.md#files-encrypted-with-sops"
 	WritePackages    = base + "packages/write.md"
 	RunPackages      = base + "packages/run.md"
 	ImageForHooks    = base + "packages/run.md#an-image-for-hooks"
