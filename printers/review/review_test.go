@@ -57,6 +57,7 @@ func TestReviewShowsValues(t *testing.T) {
 		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
 		"an added certificate":  {"{}", "{ca: " + strings.Repeat("LS0t", 200) + "}", "v.ca  + LS0tLS0tLS0tLS0tLS0tLS0t… (800 characters)\n"},
 		"a template's name":     {"[{metadata: {name: data}}]", "[{apiVersion: v1, metadata: {name: data}}]", "v[data].apiVersion  + v1"},
+		"a removed secret":      {`{a: "<-- value not shown (#1)", b: 1}`, "{b: 1}", "v.a  - (hidden)\n"},
 		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -126,6 +126,9 @@ func valueLines(s fields.Value) []string {
 	return []string{formatValue(s)}
 }
 
+// isBareWord reports whether a value could look negative, or like a flag, after a minus sign.
+func isBareWord(value string) bool { return value != hiddenValue && !strings.Contains(value, " ") }
+
 // formatInline returns a change that needs no removed and added lines, or nil. Only a change that is easy to read
 // when it is wrapped may take more than the given number of columns.
 func formatInline(c report.Change, columns int) styled {
@@ -140,8 +143,7 @@ func formatInline(c report.Change, columns int) styled {
 		return nil
 	case !c.Before.OK:
 		return formatOneSide(piece{"+ ", styleNew}, after, c.After, columns)
-	case !c.After.OK && !strings.Contains(before, " ") && c.Difference.Verdict != plan.VerdictRelease:
-		// A single word could look negative, or like a flag.
+	case !c.After.OK && isBareWord(before) && c.Difference.Verdict != plan.VerdictRelease:
 		return append(formatOneSide(piece{"- ", styleOld}, before, c.Before, math.MaxInt), piece{" (removed)", styleNote})
 	case !c.After.OK:
 		return formatOneSide(piece{"- ", styleOld}, before, c.Before, columns)
