@@ -126,7 +126,7 @@ spec:
 
 func schemaOf(t *testing.T, name string) *jsonschema.Schema {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "schemas", name))
+	data, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "schemas", name))
 	require.NoError(t, err)
 	document, err := jsonschema.UnmarshalJSON(strings.NewReader(string(data)))
 	require.NoError(t, err)
@@ -208,7 +208,7 @@ func TestSchemaMatchesTheReader(t *testing.T) {
 
 // The example for the reader contains every key of the schema.
 func TestExampleHasEveryKey(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "schemas", "tazuna.v1.json"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "schemas", "tazuna.v1.json"))
 	require.NoError(t, err)
 	var schema any
 	require.NoError(t, json.Unmarshal(data, &schema))
@@ -234,7 +234,7 @@ func TestExampleHasEveryKey(t *testing.T) {
 }
 
 func TestSchemaHasEveryManifestType(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "schemas", "tazuna.v1.json"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "schemas", "tazuna.v1.json"))
 	require.NoError(t, err)
 	var schema struct {
 		Definitions map[string]struct {

@@ -46,7 +46,7 @@ func TestSets(t *testing.T) {
 // buildSet builds a tazuna.yaml in the same way as the commands.
 func buildSet(t testing.TB, name string) []Result {
 	t.Helper()
-	f, err := config.Load(filepath.Join("..", "..", "test", "testdata", "sets", name, "tazuna.yaml"), config.LoadOptions{Types: ConfigTypes()})
+	f, err := config.Load(filepath.Join("..", "..", "..", "test", "testdata", "sets", name, "tazuna.yaml"), config.LoadOptions{Types: ConfigTypes()})
 	require.NoError(t, err)
 	var all []Result
 	for _, m := range f.Tazuna.Spec.Manifests {
