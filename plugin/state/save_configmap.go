@@ -194,7 +194,7 @@ func (s *Session) newRun(result string) Run {
 }
 
 // hasOwnName reports whether the ConfigMaps have another name than the manifest. Only its first record has that name.
-func (a Address) hasOwnName() bool { return a.name != "" }
+func (r *Record) hasOwnName() bool { return r.name != "" }
 
 // setOrDelete stores no empty value.
 func setOrDelete(annotations map[string]string, key, value string) {
