@@ -35,6 +35,11 @@ func TestJudge(t *testing.T) {
 		"loop":                      {settled: "False", step: stepHooks, cause: "a loop"},
 		"rollout":                   {explanation: failed, scaled: status.ReasonReconciling, step: stepReady},
 		"degraded":                  {explanation: failed, scaled: status.ReasonDegraded, step: stepReady, cause: "why"},
+		"retry after the failed hook": {
+			tasks: []report.Task{{Name: "Run", Error: "hook h: exit code 1", Running: &report.Activity{}}},
+			hook:  report.HookState{Hook: "h"},
+			step:  stepApply,
+		},
 		"no workloads": {
 			explanation: report.Explanation{Stands: "a step", Why: "why"},
 			scaled:      kinds.ReasonNoWorkloads,
