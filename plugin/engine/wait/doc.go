@@ -37,6 +37,8 @@
 //     run ended while it waited for the object.
 //   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
 //     healthy before.
+//   - Later objects and hooks wait for an operator for maxOperatorLead, or for a third of the shortest timeout if that
+//     is less.
 //   - The failing Pods of an unchanged workload only count when no other object is in progress.
 //   - A watched subject must keep the run's values, stay ready, and have settled Pods. So it may wait or fail after
 //     it was ready. At the time limit, a container fails it if it is down or has restarted three times.
