@@ -35,6 +35,8 @@ type Task struct {
 	// Error is the error of the last attempt. Attempts is the number of failed attempts.
 	Error    string `json:"error,omitempty"`
 	Attempts int    `json:"attempts,omitempty"`
+	// IsHookError means that the state of a hook has reported Error too.
+	IsHookError bool `json:"isHookError,omitempty"`
 	// Running is set for the task that runs now.
 	Running *Activity `json:"running,omitempty"`
 }

@@ -27,9 +27,11 @@ type TaskDump struct {
 	Enqueued  string `json:"enqueued"`
 	NextRetry string `json:"next_retry"`
 	// Error is the error of the last attempt. Attempts counts the failed ones.
-	Error    string           `json:"error,omitempty"`
-	Attempts int              `json:"attempts,omitempty"`
-	Running  *report.Activity `json:"running,omitempty"`
+	Error    string `json:"error,omitempty"`
+	Attempts int    `json:"attempts,omitempty"`
+	// IsHookError means that the state of a hook has reported Error too.
+	IsHookError bool             `json:"isHookError,omitempty"`
+	Running     *report.Activity `json:"running,omitempty"`
 }
 
 // Dump returns the queues of an instance, or all queues if instance is "".
@@ -66,6 +68,7 @@ func (e *entry) dump(index int, now time.Time) TaskDump {
 	}
 	if e.err != nil {
 		d.Error = e.err.Error()
+		d.IsHookError = e.IsHookError != nil && e.IsHookError(e.err)
 	}
 	if !e.next.IsZero() {
 		d.NextRetry = formatDuration(e.next.Sub(now))

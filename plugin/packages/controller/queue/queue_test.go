@@ -88,7 +88,7 @@ func TestRetryDelaysGrow(t *testing.T) {
 	for try, delay := range []time.Duration{15 * time.Second, 30 * time.Second, time.Minute} {
 		eventually(t, "a pause", func() bool { return len(tries.get()) == try+1 && clock.HasWaiters() })
 		head := s.Dump("ns.app").Queues["ns.app"].Tasks[0]
-		assert.Equal(t, TaskDump{1, "Load", head.Enqueued, formatDuration(delay), "registry is down", try + 1, nil}, head)
+		assert.Equal(t, TaskDump{1, "Load", head.Enqueued, formatDuration(delay), "registry is down", try + 1, false, nil}, head)
 		clock.Step(delay - time.Second)
 		assert.Len(t, tries.get(), try+1, "the task isn't retried before its delay")
 		clock.Step(time.Second)

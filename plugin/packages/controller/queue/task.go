@@ -25,6 +25,8 @@ type Task struct {
 	Do func(ctx context.Context, payload any) error
 	// Failed is called after each failure with the time of the next attempt. It may be nil.
 	Failed func(err error, next time.Time)
+	// IsHookError reports whether an error of Do is the failure of a hook, for dumps. It may be nil.
+	IsHookError func(err error) bool
 	// Done is called once at the end, with nil or the reason why the task was dropped. It
 	// may be nil.
 	Done func(err error)

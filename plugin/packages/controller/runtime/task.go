@@ -58,6 +58,7 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 			r.reportFailure(a, t, err, next)
 			r.report(ctx, a, failureEvent(err))
 		},
+		IsHookError: isHookError,
 		Done: func(err error) {
 			switch {
 			case err != nil:
@@ -142,6 +143,12 @@ func withReason(of status.Type, reason string, err error) error {
 
 // withoutCondition marks the error of a hook. The state of that hook reports it, and not the task.
 func withoutCondition(err error) error { return withReason("", "", err) }
+
+// isHookError reports whether withoutCondition has marked an error.
+func isHookError(err error) bool {
+	var failed *reasonError
+	return errors.As(err, &failed) && failed.of == ""
+}
 
 // withoutSecrets removes secrets of the package and credentials of the repository from an error.
 func (r *Runtime) withoutSecrets(a *app, err error) error {

@@ -52,9 +52,9 @@ func judge(f facts) report.SaveResult {
 	case failed != nil && !failed.MayFail:
 		v.Step = stepHooks
 		v.Cause = failed.Cause.String()
-	case f.hasFailed(task) && v.Step == stepApply:
+	case hasFailed(task) && v.Step == stepApply:
 		v.Cause = cmp.Or(f.renderError, task.Error)
-	case f.hasFailed(task):
+	case hasFailed(task):
 		v.Cause = task.Error
 	case loop.Status == "False" && f.isApplied():
 		v.Step = stepHooks
@@ -82,13 +82,13 @@ func judge(f facts) report.SaveResult {
 	return v
 }
 
-// hasFailed is false for a retry that has passed the failed hook. A task keeps its last error until it ends.
-func (f facts) hasFailed(task *report.Task) bool {
+// hasFailed is false while a task retries after the failure of a hook. The task keeps its last error
+// until it ends, so only the state of the hook tells whether it still fails.
+func hasFailed(task *report.Task) bool {
 	if task == nil || task.Error == "" {
 		return false
 	}
-	hasRecovered := func(h report.HookState) bool { return h.Error == "" && strings.Contains(task.Error, "hook "+h.Hook) }
-	return task.Running == nil || !slices.ContainsFunc(f.hooks, hasRecovered)
+	return task.Running == nil || !task.IsHookError
 }
 
 func (f facts) isApplied() bool { return f.findCondition(status.ManifestsApplied).Status == "True" }

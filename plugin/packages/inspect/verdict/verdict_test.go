@@ -17,6 +17,7 @@ import (
 func TestJudge(t *testing.T) {
 	failed := report.Explanation{Stands: "a step", Why: "why", Steps: []readiness.Step{{State: overview.Failed}}}
 	refused := report.Task{Name: "Run", Error: "a.b/templates/x.yaml:5"}
+	retryAfterHook := report.Task{Name: "Run", Error: "exit code 1", IsHookError: true, Running: &report.Activity{}}
 	for name, test := range map[string]struct {
 		explanation report.Explanation
 		tasks       []report.Task
@@ -36,9 +37,21 @@ func TestJudge(t *testing.T) {
 		"rollout":                   {explanation: failed, scaled: status.ReasonReconciling, step: stepReady},
 		"degraded":                  {explanation: failed, scaled: status.ReasonDegraded, step: stepReady, cause: "why"},
 		"retry after the failed hook": {
-			tasks: []report.Task{{Name: "Run", Error: "hook h: exit code 1", Running: &report.Activity{}}},
+			tasks: []report.Task{retryAfterHook},
 			hook:  report.HookState{Hook: "h"},
 			step:  stepApply,
+		},
+		"retry of a hook that still fails": {
+			tasks: []report.Task{retryAfterHook},
+			hook:  report.HookState{Hook: "h", Error: "no"},
+			step:  stepHooks,
+			cause: "h: no",
+		},
+		"retry after an apply whose error names a hook": {
+			tasks: []report.Task{{Name: "Run", Error: "hook h has set no port", Running: &report.Activity{}}},
+			hook:  report.HookState{Hook: "h"},
+			step:  stepApply,
+			cause: "hook h has set no port",
 		},
 		"no workloads": {
 			explanation: report.Explanation{Stands: "a step", Why: "why"},
