@@ -77,8 +77,9 @@ var failures = map[string]failure{
 		kind: "Job", pod: runs("echo column exists; exit 4") + ", restartPolicy: Never, initContainers: [" + newContainer("proxy", forever, sidecar) + "]",
 		flag: failFast, cause: `container app: exit code 4`, also: `/app: column exists`,
 	},
+	// The container lives for a moment. If it ends at once, Kubernetes can delete its log before anyone can read it.
 	"job-loses-its-pod": {
-		kind: "Job", pod: runs("echo column exists; exit 4") + ", restartPolicy: OnFailure", flag: failFast,
+		kind: "Job", pod: runs("echo column exists; sleep 3; exit 4") + ", restartPolicy: OnFailure", flag: failFast,
 		cause: `BackoffLimitExceeded`, also: `/app: column exists`,
 	},
 }
