@@ -77,9 +77,8 @@ var failures = map[string]failure{
 		kind: "Job", pod: runs("echo column exists; exit 4") + ", restartPolicy: Never, initContainers: [" + newContainer("proxy", forever, sidecar) + "]",
 		flag: failFast, cause: `container app: exit code 4`, also: `/app: column exists`,
 	},
-	// The container lives for a moment. If it ends at once, Kubernetes can delete its log before anyone can read it.
 	"job-loses-its-pod": {
-		kind: "Job", pod: runs("echo column exists; sleep 3; exit 4") + ", restartPolicy: OnFailure", flag: failFast,
+		kind: "Job", pod: runs("echo column exists; exit 4") + ", restartPolicy: OnFailure", flag: failFast,
 		cause: `BackoffLimitExceeded`, also: `/app: column exists`,
 	},
 }
@@ -112,6 +111,15 @@ func TestApplyAndStatusNameTheCause(t *testing.T) {
 
 func (s *scenario) readStatus(kind string) string {
 	return s.tazuna(0, "status", "--manifest", s.namespace, strings.ToLower(kind)+"/web")
+}
+
+// The Pod is gone before the second list of Pods, so only the watch of the Job's Pods sees its crash.
+func TestJobKeepsItsLogIfItCrashesBetweenTwoLists(t *testing.T) {
+	s := newScenario(t)
+	pod := runs("echo column exists; sleep 3; exit 4") + ", restartPolicy: OnFailure"
+	out := s.apply(1, newWorkload("Job", "web", pod), failFast)
+	assert.Contains(t, out, "container app: exit code 4")
+	assert.Contains(t, out, "/app: column exists")
 }
 
 func TestEvictedPodDoesNotHideTheNextCause(t *testing.T) {

@@ -28,9 +28,12 @@ func (c *Client) Watch(ctx context.Context, m Mapping, namespace string, o ListO
 		return nil, r.fail(err)
 	}
 	r.query.Set("watch", "true")
-	r.query.Set("allowWatchBookmarks", "true")
 	if o.ResourceVersion != "" {
 		r.query.Set("resourceVersion", o.ResourceVersion)
+	}
+	// Only a watch that continues needs bookmarks. A server with an old etcd refuses any other that asks for them.
+	if o.ResourceVersion != "" && o.ResourceVersion != "0" {
+		r.query.Set("allowWatchBookmarks", "true")
 	}
 	body, err := c.openStream(ctx, r)
 	if err != nil {

@@ -56,6 +56,16 @@ func TestWatchEvents(t *testing.T) {
 	assert.Equal(t, "/api/v1/namespaces/shop/configmaps?allowWatchBookmarks=true&labelSelector=a%3Db&resourceVersion=42&watch=true", server.seen[0].RequestURI)
 }
 
+func TestWatchFromTheBeginningAsksForNoBookmarks(t *testing.T) {
+	for version, query := range map[string]string{"": "watch=true", "0": "resourceVersion=0&watch=true"} {
+		server := play(stream(event("ADDED", "a", "1")))
+		w, err := connectTo(t, server).Watch(t.Context(), configMaps, "shop", ListOptions{ResourceVersion: version})
+		require.NoError(t, err)
+		w.Stop()
+		assert.Equal(t, "/api/v1/namespaces/shop/configmaps?"+query, server.seen[0].RequestURI)
+	}
+}
+
 func TestWatchEnds(t *testing.T) {
 	t.Run("ends when it is stopped", func(t *testing.T) {
 		w, err := connectTo(t, play(stream(event("ADDED", "a", "1")))).Watch(t.Context(), configMaps, "", ListOptions{})
