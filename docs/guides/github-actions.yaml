@@ -187,7 +187,6 @@ jobs:
           # Staging may already run a later commit, so the plan names its own image.
           # shellcheck disable=SC2086 # each flag is a word
           kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown $EXTRA_FLAGS >>"$GITHUB_STEP_SUMMARY"
-          kubectl-tazuna apply --plan plan.json --dry-run # fails if the plan has a refusal
           printf '\nRun ID: %s\n' "$GITHUB_RUN_ID" >>"$GITHUB_STEP_SUMMARY"
         env:
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}

@@ -62,7 +62,6 @@ plan:
     - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes $EXTRA_FLAGS
     - 'echo "Extra flags: ${EXTRA_FLAGS:-none}"'
     - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always $EXTRA_FLAGS
-    - kubectl-tazuna apply --plan plan.json --dry-run >/dev/null # fails if the plan has a refusal
   artifacts:
     paths: [plan.json]
 

@@ -31,11 +31,12 @@ func newApply(env *cli.Env) *cobra.Command {
 It records the applied objects in the cluster.
 
 If another manager, such as kubectl, changed a field in the cluster, the command restores
-the value from your files. If that field also changed in your files, the command refuses
-the object. Use --force-conflicts to overwrite the field.
+the value from your files. If that field also changed in your files, that is a conflict.
+Use --force-conflicts to overwrite the field.
 
-A warning, such as for a Service that loses its Pods, stops a run with --yes before any
-write. The error names the flag that accepts it, such as --fail-on=-endpoints.
+If a creation or an update is refused, the command writes no object. A warning, such as
+for a Service that loses its Pods, also stops a run with --yes. The error ends with all
+the flags that the plan needs, such as --recreate --fail-on=-endpoints.
 
 --plan applies a saved plan, and reuses the flags of "plan --save". The command refuses
 if a later change to the files or the cluster affects the plan.

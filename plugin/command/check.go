@@ -41,7 +41,7 @@ func newCheck(env *cli.Env) *cobra.Command {
 the objects for dependency cycles and forbidden names. It also checks that the
 providers of generated Secrets exist, without reading their values.
 
-If the tazuna.yaml needs an environment and -e is missing, it checks every environment.
+Without -e, it checks every environment of the tazuna.yaml.
 --environments selects some of them.
 A pattern such as pr-* is checked as pr-0, without a cluster.
 
@@ -90,15 +90,23 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 		}
 		return o.checkEach(ctx, env, loader, selected)
 	}
+	declared := o.listImpliedEnvironments()
 	err := o.check(ctx, env, loader, "")
-	if _, needsEnvironment := errors.AsType[*config.NoEnvironmentError](err); !needsEnvironment {
-		return err
-	}
-	declared, _ := o.source.Environments() // err explains an unreadable file
-	if len(declared) == 0 || o.source.IsEnvironmentEmpty {
+	_, needsEnvironment := errors.AsType[*config.NoEnvironmentError](err)
+	if len(declared) == 0 || (err != nil && !needsEnvironment) {
 		return err
 	}
 	return o.checkEach(ctx, env, loader, declared)
+}
+
+// listImpliedEnvironments returns all environments of the tazuna.yaml, unless the user has chosen one or none.
+func (o *checkOptions) listImpliedEnvironments() []config.Environment {
+	s, err := o.source.SplitNames()
+	if err != nil || s.Environment != "" || s.IsEnvironmentEmpty || s.Qualifier != nil {
+		return nil
+	}
+	declared, _ := s.Environments() // the check explains an unreadable file
+	return declared
 }
 
 // checkEach checks several environments, also after one of them has failed.

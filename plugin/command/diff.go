@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -16,9 +18,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -96,7 +99,8 @@ operations. It writes nothing to the cluster.
 --save writes a masked plan for "apply --plan". Only its owner can read the file.
 The plan is valid only for this cluster, these files and the observed objects.
 
-Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fail-on.`,
+Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fail-on.
+With --save, 3 means any refusal of "apply --plan".`,
 		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
@@ -188,12 +192,24 @@ func (o *diffOptions) Run(ctx context.Context, env *cli.Env) error {
 	return err
 }
 
-// announceStop ends a diff with the exception that an apply without a question needs.
+// announceStop ends a diff that doesn't fail with the obstacles of an apply, and with the flags that lift them.
 func announceStop(env *cli.Env, r *report.Plan) {
-	if stop := plan.AsDefaultStop(r.CheckFailOn()); stop != nil {
-		env.Note("apply --yes will stop on %s. If you intend this, add --fail-on=%s",
-			wording.List(stop.Checks, len(stop.Checks)), failon.Except(stop.Checks...))
+	list := r.Obstacles.Lasting()
+	if len(list) == 0 || len(list.Failing()) > 0 {
+		return
 	}
+	foreseen := slice.Filter(list, func(o plan.Obstacle) bool { return len(o.CausedBy) > 0 }) // the diff shows the others
+	for _, reason := range foreseen.ListReasons(nil) {
+		env.Note("note: %s", reason)
+	}
+	text := "apply --yes will stop on " + strings.Join(list.ListNames(), ", ")
+	if len(list.With(plan.OutcomeStop)) == 0 {
+		text = "apply will leave objects, because of " + strings.Join(list.ListNames(), ", ")
+	}
+	if advice := list.AdviseOnFlags(); advice != "" {
+		text += ". " + strings.TrimSuffix(advice, " for this run")
+	}
+	env.Note("%s", text)
 }
 
 // compare creates the report for the selected flags.
@@ -219,10 +235,14 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 	if err != nil {
 		return nil, err
 	}
-	if err := planned.FindEffects(ctx, o.selection); err != nil {
+	command := obstacle.Diff
+	if o.save != "" {
+		command = obstacle.Save
+	}
+	if err := planned.Review(ctx, o.selection, command); err != nil {
 		return nil, err
 	}
-	if o.save != "" {
+	if o.save != "" && len(planned.Plan.Failed()) == 0 {
 		if err := planned.Save(ctx, o.save, o.flagsToSave); err != nil {
 			return nil, err
 		}
@@ -235,6 +255,9 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 // an error, not a difference. Secrets that the user may not read are ignored, with a
 // note.
 func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
+	if failed := r.Failed(); o.save != "" && len(failed) > 0 {
+		return cli.Exit(cli.ExitDiffFailed, errors.Join(append(failed, errors.New("the plan is not saved"))...))
+	}
 	r, unread := r.Compared()
 	if unread > 0 {
 		env.Note("note: Secrets that could not be read and were not compared: %d", unread)
@@ -246,8 +269,9 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	if err := errors.Join(append(r.Failed(), plan.UncheckedError(r.Leftover))...); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
-	if err := r.CheckFailOn(); err != nil && plan.AsDefaultStop(err) == nil {
-		return cli.Exit(cli.ExitRefused, err)
+	if list := r.Obstacles.Lasting(); len(list.Failing()) > 0 {
+		err := fmt.Errorf("%s:%w", r.TitleObstacles(), run.FormatObstacles(list, list.ListAdvice()...))
+		return cli.Exit(cli.ExitRefused, host.Shorten(err, host.Seen{Reasons: o.view.ShowsReasons(env)}))
 	}
 	if r.Differs() && o.exitCode {
 		return &cli.ExitError{Code: cli.ExitFailed}

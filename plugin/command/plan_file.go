@@ -40,9 +40,8 @@ func maskURLs(values []string) []string {
 
 // describeSavedPlan says how to go on. It prints no value of a flag, since that may be secret.
 func describeSavedPlan(env *cli.Env, planned *run.ReleasePlan, path string) string {
-	obstacle := planned.DescribeObstacle()
-	if obstacle != "" {
-		return fmt.Sprintf("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
+	if len(planned.Plan.Obstacles.Failing()) > 0 { // the error has the way on
+		return "Saved the plan, but apply would refuse it."
 	}
 	command := []string{"apply", "--plan", path}
 	advice := "run"

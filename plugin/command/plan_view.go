@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 )
@@ -39,6 +40,7 @@ func (v *planView) Unmasked() bool { return v.diff.view.ShowSecrets }
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *report.Plan) error {
 	r.SetFailOn(v.failOn)
+	r.Obstacles = obstacle.FindInReport(r)
 	r.AddedRemedy = "the end of maintenance"
 	if err := v.diff.view.Print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)

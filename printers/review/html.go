@@ -33,7 +33,7 @@ type page struct {
 	Notes   []string
 	Effects []styled
 	Entries []pageEntry
-	// Refusals are the reasons of --fail-on.
+	// Refusals are the obstacles of the plan, and the ways on.
 	RefusalTitle string
 	Refusals     []string
 	// Ops, Kinds and Namespaces are the values of the filters.
@@ -69,7 +69,7 @@ func HTML(r *report.Plan, options printers.Options) error {
 		Context:      printers.CleanCell(r.Context),
 		Closing:      closing(r),
 		Notes:        o.documentNotes(r),
-		RefusalTitle: titleRefusals(r),
+		RefusalTitle: r.TitleObstacles() + ".",
 		Refusals:     o.listRefusals(r),
 		Effects:      o.effectLines(o.effects),
 		Style:        template.CSS(pageStyle),

@@ -52,7 +52,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
-	head += markdownRefusals(titleRefusals(r), o.listRefusals(r))
+	head += markdownRefusals(r.TitleObstacles()+".", o.listRefusals(r))
 	head += o.markdownEffects(o.effects)
 	folds, err := o.listFolds(r)
 	if err != nil {

@@ -22,6 +22,8 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"kubectl":           cmdKubectl,
 		"cpctl":             cmdCpctl,
 		"follow":            cmdFollow,
+		"follow-flags":      cmdFollowFlags,
+		"agree":             cmdAgree,
 		"code":              cmdCode,
 		"writes":            cmdWrites,
 		"apply-twice":       cmdApplyTwice,

@@ -83,6 +83,9 @@
 //	[!] follow TEXT [ARG...]  run the first command with TEXT that the last step or the last tazuna
 //	                          has printed, and add ARG, such as -y
 //	[!] follow FLAG [ARG...]  repeat the last tazuna with FLAG, which it must have printed
+//	follow-flags FLAG...      repeat the last tazuna with the flags of its last line, which must be these
+//	agree TYPE CODES ARG...   run diff, plan --save, the dry run and apply --yes. They and the comment must
+//	                          report the same obstacles. CODES has their exit codes, such as 0,3,3,3
 //	code N                    check the exit code of the last tazuna, kubectl or on-terminal
 //	[!] writes N              check the number of write requests of the last tazuna
 //	requests                  print the requests of the last tazuna, one JSON object a line

@@ -23,8 +23,9 @@ var (
 	printedCommand = regexp.MustCompile("`kubectl[ -]tazuna ([^`\n]+)`" +
 		`|"kubectl[ -]tazuna ([^"\\\n]+)\\?"` +
 		`|(?m:^[^"\n]*(?:: +|=true )kubectl[ -]tazuna ([^\r\n]+))`)
-	shellWord  = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+`)
-	quotedPart = regexp.MustCompile(`'([^']*)'|"([^"]*)"|\\(.)`)
+	restOfProject = regexp.MustCompile(`To apply only .*`)
+	shellWord     = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+`)
+	quotedPart    = regexp.MustCompile(`'([^']*)'|"([^"]*)"|\\(.)`)
 	// commandTreeLock guards the globals of cobra.
 	commandTreeLock sync.Mutex
 )
@@ -40,6 +41,7 @@ func checkNextSteps(output string) error {
 	if !strings.Contains(output, "tazuna ") {
 		return nil
 	}
+	output = restOfProject.ReplaceAllString(output, "$0 -f tazuna.yaml") // the test doesn't stand beside that file
 	output = strings.ReplaceAll(output, " && kubectl", "\nand: kubectl")
 	for _, match := range printedCommand.FindAllStringSubmatch(ansi.Strip(output), -1) {
 		line := cmp.Or(match[1:]...)

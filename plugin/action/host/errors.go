@@ -37,6 +37,16 @@ func Refuse(format string, args ...any) error {
 	return &Error{Ending: Refused, Err: fmt.Errorf(format, args...)}
 }
 
+// Unwritten adds the promise that a command has ended before its first write. The text of err may begin with a line
+// break.
+func Unwritten(err error) error {
+	separator := " "
+	if strings.HasPrefix(err.Error(), "\n") {
+		separator = ""
+	}
+	return fmt.Errorf("nothing was written:%s%w", separator, err)
+}
+
 // IsRefused reports whether a run has refused something. An interrupted run hasn't.
 func IsRefused(ctx context.Context, err error) bool {
 	var e *Error
@@ -82,6 +92,9 @@ func Shorten(err error, seen Seen) error {
 	}
 	return shortenedError{err, strings.Replace(err.Error(), repeat.Error(), text, 1)}
 }
+
+// KeepDetails returns an error that Shorten leaves as it is, since the user hasn't seen its plan.
+func KeepDetails(err error) error { return &RepeatError{Err: err, Brief: err.Error()} }
 
 type shortenedError struct {
 	err  error

@@ -12,10 +12,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
@@ -68,6 +70,9 @@ func (loader *Loader) Compare(
 	}
 	selected := report.SelectObjects(dropNamesakes(p), only)
 	p.Findings.Add(effects.Finder{ComparesFiles: true}.Find(ctx, selected)...)
+	p.FailOn = failon.Default().Then(l.FailOn(nil))
+	p.Operation = "apply"
+	p.Obstacles = obstacle.FindInFindings(p, obstacle.OfflineDiff)
 	return p, nil
 }
 

@@ -104,7 +104,7 @@ func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 	compared := a.compared
 	if !a.hasWork {
-		return apply.Result{}, w.judgeUnchanged(compared.Plan)
+		return apply.Result{}, w.judgeUnchanged(&a.pendingRun)
 	}
 	if err := compared.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err

@@ -3,24 +3,26 @@ package run
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // ApplyOptions are the options that only an Apply has.
 type ApplyOptions struct {
-	// Atomic refuses a plan that can't be applied completely, and rolls back a failed run.
+	// Atomic also refuses a plan that leaves a deletion, and rolls back a failed run.
 	Atomic bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
+	// Flags are the arguments that a command for some of the manifests repeats.
+	Flags []string
 }
 
 // Apply is a Run that writes the objects of files.
@@ -55,17 +57,21 @@ func (a Apply) start(ctx context.Context) (*Apply, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.propose(planned)
-	if err := a.review(ctx); err != nil {
+	a.propose(ctx, planned)
+	if err := a.gatherFacts(ctx); err != nil {
 		return nil, err
 	}
-	if a.own.Saved == nil || a.IsForbidden() {
-		return &a, nil
+	if a.own.Saved != nil {
+		mismatch, err := a.own.Saved.check(ctx, planned.files, planned.Plan)
+		if err != nil && !a.facts.Known.Has(plan.ObstaclePermission) { // which then explains the error
+			return nil, err
+		}
+		a.facts.Known = append(a.facts.Known, mismatch...)
 	}
-	if err := a.own.Saved.check(ctx, planned.files, planned.Plan); err != nil {
-		a.refusalErr = err
-		a.obstacleErr = err
+	if err := a.judge(ctx); err != nil {
+		return nil, err
 	}
+	a.restAdvice = a.adviseOnRest()
 	return &a, nil
 }
 
@@ -74,6 +80,7 @@ func (a *Apply) plan(ctx context.Context) (*ReleasePlan, error) {
 	o := a.options
 	saved := a.own.Saved
 	o.Source.FindGenerated = saved != nil
+	o.Plan.DryRunCreatesWithUpdates = true
 	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}
@@ -89,58 +96,31 @@ func planWrites(ctx context.Context, f *builtFiles, o Options) (*ReleasePlan, er
 	if err := f.conn.loaded.CheckMayPrune(f.set.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	if err := f.set.checkFrozen(ctx); err != nil && !o.DryRun {
-		return nil, err
-	}
 	if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
 		return nil, err
 	}
 	if err := f.set.placeRecords(ctx); err != nil {
 		return nil, err
 	}
-	p, err := f.plan(ctx, o.Plan)
-	if err != nil {
-		return nil, err
-	}
-	if err := f.conn.refuseFrozen(ctx, p.compared.formerOwners); err != nil && !o.DryRun {
-		return nil, fmt.Errorf("%s: %w", takesFrozenObject, err)
-	}
-	return p, nil
+	return f.plan(ctx, o)
 }
 
 // propose makes a plan the current one.
-func (a *Apply) propose(p *ReleasePlan) {
+func (a *Apply) propose(ctx context.Context, p *ReleasePlan) {
 	a.current = p
-	a.pendingRun = a.findWork()
-	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
-	if p.moveErr != nil {
-		a.refusalErr = host.Refuse("%w\nnothing was written", p.moveErr)
-	}
-	switch {
-	case a.own.Atomic:
-		a.incompleteErr = checkAtomic(p.Plan)
-	case !a.isDryRun && p.areAllWritesHeld():
-		a.incompleteErr = fmt.Errorf("%w\nnothing was written", checkComplete(p.Plan))
-	}
-}
-
-func (a *Apply) findWork() pendingRun {
-	p := newPendingRun(a.current.compared, a.options, "Apply these changes")
-	for _, m := range a.current.Plan.Manifests {
+	a.pendingRun = newPendingRun(p.compared, a.options, "Apply these changes")
+	for _, m := range p.Plan.Manifests {
 		if a.own.Atomic && followsInterruptedApply(m) { // the run may have to undo the writes of that apply
-			p.addWork(m.Name)
+			a.addWork(m.Name)
 		}
 	}
-	return p
-}
-
-// holdBack refuses the writes that depend on a known failure. The plan has shown them as changes.
-func (a *Apply) holdBack() {
-	p := a.current.Plan
-	p.ApplyHolds(a.current.files.releases().FindHolds(p))
-	rest := a.findWork()
-	a.toLock = rest.toLock
-	a.hasWork = rest.hasWork
+	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
+	a.facts = p.describeFacts(ctx, a.facts.Command)
+	a.facts.IsAtomic = a.own.Atomic
+	a.isSaved = a.own.Saved != nil
+	a.foresee = func(ctx context.Context, facts obstacle.Facts, found plan.Obstacles) plan.Obstacles {
+		return p.foresee(ctx, report.Selection{}, facts, found)
+	}
 }
 
 // planAgain implements replanner.
@@ -159,16 +139,15 @@ func (a *Apply) replacePlan(ctx context.Context, w *writer, next *ReleasePlan, c
 	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
 		return err
 	}
-	given := consent{checks: a.consent.checks}
-	a.propose(next)
-	a.consent = given
-	if err := a.findEffects(ctx); err != nil {
-		return err
-	}
-	a.holdBack()
+	accepted := append(a.ListWarnings(), a.facts.Consent.Checks...)
+	a.propose(ctx, next)
+	a.facts.Consent.Checks = accepted
 	wasShown := hasShownChanges(first.Plan, next.Plan, changed)
-	if !wasShown && a.own.Saved != nil && a.refusalErr == nil {
-		a.refusalErr = a.own.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
+	if !wasShown && a.own.Saved != nil {
+		a.facts.Known = append(a.facts.Known, a.own.Saved.describeOutdated("another run changed the record, so the planned changes differ")...)
+	}
+	if err := a.reviewAgain(ctx); err != nil {
+		return err
 	}
 	return w.acceptSecondPlan(ctx, &a.pendingRun, changed, wasShown)
 }
@@ -196,8 +175,8 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if a.conn.needsAdvice(ctx, err) {
 		w.result.Next = a.advise(ctx, tx, err)
 	}
-	if err == nil { // last, since the writes have succeeded, and need no advice
-		err = a.endErr
+	if tx.outcome.HasStarted || err == nil { // last, since the deletions that stay need no rollback
+		err = a.explainLeft(ctx, err)
 	}
 	return w.completeResult(ctx, a.compared, err), err
 }
@@ -205,7 +184,6 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 // write has all steps of an apply after its confirmation. Another run may call stop.
 func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFunc) (*transaction, error) {
 	// Lock the records. If another run has changed one, lock plans again.
-	a.holdBack()
 	defer w.unlock(ctx)
 	if err := w.lock(ctx, &a.pendingRun, a.planAgain); err != nil {
 		return &transaction{}, err
@@ -214,7 +192,7 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Findings)
 	if !a.hasWork {
 		w.unlock(ctx)
-		return &transaction{}, finishUnchangedApply(ctx, w, p, describe)
+		return &transaction{}, a.finishUnchanged(ctx, w, describe)
 	}
 
 	// Store the intent, and keep what a rollback needs.
@@ -268,10 +246,11 @@ func finishApply(ctx context.Context, w *writer, p *ReleasePlan) error {
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 
-// finishUnchangedApply ends an apply that has no object to write. It still runs the tests of the tazuna.yaml.
-func finishUnchangedApply(ctx context.Context, w *writer, p *ReleasePlan, describe describer) error {
+// finishUnchanged ends an apply that has no object to write. It still runs the tests of the tazuna.yaml.
+func (a *Apply) finishUnchanged(ctx context.Context, w *writer, describe describer) error {
+	p := a.current
 	w.dropUnchangedSecrets(ctx, p.compared, nil)
-	if err := w.judgeUnchanged(p.Plan); err != nil {
+	if err := w.judgeUnchanged(&a.pendingRun); err != nil {
 		return err
 	}
 	w.result.Texts = p.files.listTexts()

@@ -55,12 +55,9 @@ func (a *Apply) advise(ctx context.Context, tx *transaction, err error) (next Ne
 		next = a.compared.suggestNext(tx.outcome)
 	}
 	undone, isUnreadyAfterUndo := errors.AsType[*unreadyError](err)
-	needsFlag := func(o *plan.Object) bool { return o.Op.IsRefusal() && o.Remedy != "" }
 	switch {
 	case isUnreadyAfterUndo && !undone.objects[0].IsOutside:
 		next.Status = a.compared.inspectCommand("status", undone.objects[0])
-	case a.own.Saved != nil && host.IsRefused(ctx, err) && slices.ContainsFunc(a.Plan().Objects, needsFlag):
-		next.Notes = []string{"A saved plan accepts no further flag. To override a refusal, save a new plan with that flag."}
 	case a.own.Atomic, !a.mayWrite(), host.IsRefused(ctx, err), len(next.Restarts) > 0:
 	case isResultUnknown(tx.outcome):
 		next.Notes = []string{"No object is known to have failed. Once the error is resolved, run the same command to finish the run."}

@@ -17,21 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// checkAtomic refuses a plan that can't be applied completely.
-func checkAtomic(p *plan.Plan) error {
-	if plan.CountHeld(p.Leftover) > 0 {
-		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(p.Leftover))
-	}
-	err := checkComplete(p)
-	if err == nil {
-		err = refuseLeftovers(p)
-	}
-	if err != nil {
-		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", err)
-	}
-	return nil
-}
-
 // undo is the rollback of --atomic. It returns to the start of an apply, under the locks and in the revisions of
 // that apply.
 type undo struct {
@@ -74,7 +59,7 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	case !hasWrites && len(u.charts.ListHookRuns(p.Plan)) > 0:
 		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", runErr)
 	case !hasWrites:
-		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", runErr)
+		return fmt.Errorf("%w\nno object has changed, so there is nothing to roll back", runErr)
 	}
 	start := u.describeFailedRun().FindStart()
 	err := u.write(ctx, start)

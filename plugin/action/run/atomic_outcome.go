@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,7 +11,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // describeRollback adds the result of a rollback to the failure of the run. The exit code stays that of the failure,
@@ -59,8 +62,9 @@ func judgeUndo(outcome apply.Result, isProven bool) string {
 
 // explainUndoFailure returns an error unless all objects of a rollback have succeeded.
 func explainUndoFailure(p *plan.Plan, outcome apply.Result) error {
-	if err := refusalError(p); err != nil {
-		return errors.Join(judgeOutcome(outcome), errors.New(err.Error())) // the user hasn't seen this plan
+	refused := slice.Filter(obstacle.Find(p, obstacle.Facts{IsPartial: true}), plan.Obstacle.IsOfObject)
+	if len(refused) > 0 { // the user hasn't seen this plan
+		return appendLines(cmp.Or(judgeOutcome(outcome), errors.New("some objects were refused")), refused.ListReasons(nil))
 	}
 	unready := listOnlyUnready(outcome)
 	if len(unready) > 0 {

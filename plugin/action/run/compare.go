@@ -31,14 +31,16 @@ func (set *manifestSet) preparePlanner(policy planner.Policy) planner.Planner {
 		set.includeUnclearEntries()
 	}
 	settings := planner.Planner{
-		Cluster:      set.conn.newQuotaClient(set.newSecretKeepers()),
-		Policy:       policy,
-		Hasher:       set.hasher,
-		ToolVersion:  set.conn.loader.Version,
-		Claims:       set.readClaims(),
-		Settings:     set.conn.settings,
-		FindHeldBack: set.conn.findHeldBack,
-		Commands:     set.conn.listCommands(),
+		Cluster:     set.conn.newQuotaClient(set.newSecretKeepers()),
+		Policy:      policy,
+		Hasher:      set.hasher,
+		ToolVersion: set.conn.loader.Version,
+		Claims:      set.readClaims(),
+		Settings:    set.conn.settings,
+		Commands:    set.conn.listCommands(),
+	}
+	if policy.Restores { // it restores what it can
+		settings.FindHeldBack = set.conn.findHeldBack
 	}
 	if set.conn.loader.NewClaimsPreview != nil {
 		settings.PreviewClaims = set.conn.loader.NewClaimsPreview(set.conn.loaded.Defaults())

@@ -67,9 +67,6 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := set.checkFrozen(ctx); err != nil && !d.options.DryRun {
-		return err
-	}
 	if err := checkMayDestroy(d.loader, loaded); err != nil && !d.options.DryRun {
 		return err
 	}
@@ -91,6 +88,7 @@ func (d *Destroy) plan(ctx context.Context) error {
 	d.charts = hooks.charts
 	d.unrecorded = unrecorded
 	d.propose(compared)
+	d.facts.Known = compared.findFreezes(ctx)
 	return nil
 }
 
@@ -163,7 +161,7 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 	compared := d.compared
 	if !d.hasWork {
-		return apply.Result{}, w.judgeUnchanged(compared.Plan)
+		return apply.Result{}, w.judgeUnchanged(&d.pendingRun)
 	}
 
 	// Store the intent, and delete the objects between their hooks.

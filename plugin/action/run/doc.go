@@ -26,7 +26,7 @@
 //	builtFiles    the facts of the build that has rendered those objects        prepare.go
 //	objectPlan    the planner's verdict on each object                          compare.go
 //	ReleasePlan   the hooks, the takeovers from Helm, and the warnings          plan.go
-//	pendingRun    the effects, and the reasons not to write                     pending_run.go, obstacles.go
+//	pendingRun    the effects, and the obstacles of package obstacle            pending_run.go, obstacles.go
 //	              the caller shows Run.Plan, and asks Run.Question
 //	writer        locks the records, and writes the objects                     writer.go, locks.go
 //	transaction   gives the facts of the run to the journal                     transaction.go, intent.go
@@ -47,6 +47,7 @@
 // # Invariants
 //
 //   - Only Run.Execute and Apply.StoreRejection write.
+//   - An apply with a refused creation or update writes no object. No operation changes after the question.
 //   - An apply that drops an override without a change stores that in the record, but adds no revision
 //     (amendments.go).
 //   - A run writes only while it holds the locks of its records. If another run has changed a record

@@ -20,17 +20,21 @@ func (compared *objectPlan) newFinder() effects.Finder {
 }
 
 // addEffects gives a plan the effects of its selected part.
-func addEffects(ctx context.Context, finder effects.Finder, whole, selected *plan.Plan) error {
-	whole.Findings = append(whole.Findings.Remarks(), finder.Find(ctx, selected)...)
+func (compared *objectPlan) addEffects(ctx context.Context, finder effects.Finder, selected *plan.Plan) error {
+	find := finder.Find
+	if compared.result.Planner.IsWhole {
+		find = finder.FindInWhole
+	}
+	whole := compared.Plan
+	whole.Findings = append(whole.Findings.Remarks(), find(ctx, selected)...)
 	whole.Findings.Add(effects.CheckAnnotations(selected)...)
 	return ctx.Err()
 }
 
-// FindEffects adds the effects to the plan. With a selection, they are those of a run that only
-// applies the selected objects.
-func (p *ReleasePlan) FindEffects(ctx context.Context, only report.Selection) error {
+// findEffects adds the effects of a run that only applies the selected objects.
+func (p *ReleasePlan) findEffects(ctx context.Context, only report.Selection) error {
 	selected := report.SelectObjects(p.Plan, only)
 	finder := p.compared.newFinder()
 	finder.Hooks = p.files.releases().ListHookRuns(selected)
-	return addEffects(ctx, finder, p.Plan, selected)
+	return p.compared.addEffects(ctx, finder, selected)
 }

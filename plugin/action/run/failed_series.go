@@ -37,7 +37,7 @@ func (set *manifestSet) newHistoryReader(ctx context.Context, beside state.Addre
 func (r *Rollback) findSeries(ctx context.Context, set *manifestSet, histories rollback.Histories) error {
 	series, err := rollback.ReadSeries(set.newHistoryReader(ctx, set.records[r.manifests[0]].Address()), histories)
 	if isFailedRequest(err) {
-		return fmt.Errorf("roll back: %w\nnothing was written: run the command again", err)
+		return host.Unwritten(fmt.Errorf("roll back: %w\nrun the command again", err))
 	}
 	if err != nil {
 		set.remarks.Add(plan.NotChecked(plan.TypeRollback, "not checked: %s: %v", rollback.UnreadSeries, err))

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
@@ -88,7 +89,11 @@ func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only rep
 	finder := compared.newFinder()
 	finder.Hooks = h.hooks.Runs
 	finder.HelmRelease = h.key
-	return compared.Plan, addEffects(ctx, finder, compared.Plan, report.SelectObjects(compared.Plan, only))
+	if err := compared.addEffects(ctx, finder, report.SelectObjects(compared.Plan, only)); err != nil {
+		return nil, err
+	}
+	compared.Plan.Obstacles = obstacle.FindInFindings(report.SelectObjects(compared.Plan, only), obstacle.Diff)
+	return compared.Plan, nil
 }
 
 func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPrediction, error) {

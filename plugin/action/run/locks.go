@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
@@ -163,22 +164,21 @@ func hasShownChanges(shown, next *plan.Plan, changed *records.ChangedError) bool
 func (w *writer) acceptSecondPlan(
 	ctx context.Context, next *pendingRun, changed *records.ChangedError, wasShown bool,
 ) error {
-	if next.refusalErr != nil {
-		return next.refusalErr
+	isShown := wasShown
+	if !wasShown && w.options.Agreed && !next.IsForbidden() {
+		if err := w.observer.Replanned(ctx, next.Plan()); err != nil {
+			return err
+		}
+		isShown = true
 	}
-	if err := unwritableError(next.Plan()); err != nil {
+	err := next.Obstacle()
+	switch {
+	case isShown:
 		return err
+	case err != nil:
+		return host.KeepDetails(err)
 	}
-	if wasShown {
-		return next.obstacleErr
-	}
-	if !w.options.Agreed {
-		return changed
-	}
-	if err := w.observer.Replanned(ctx, next.Plan()); err != nil {
-		return err
-	}
-	return next.obstacleErr
+	return changed
 }
 
 // replaceProposal is the second plan of a run that was planned from its records. planAgain must set *p. The run ends if
@@ -193,7 +193,7 @@ func replaceProposal(
 	if !p.conn.targets.hasSameRecords(first.conn.targets) {
 		return nil, changed
 	}
-	return first.Plan, p.findEffects(ctx)
+	return first.Plan, p.reviewAgain(ctx)
 }
 
 // expectNewUIDs tells the records which of their objects a plan creates again. It may do so with a deleted current

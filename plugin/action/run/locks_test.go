@@ -21,7 +21,7 @@ func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 	newPlan := func(op plan.Op, err error) *plan.Plan {
 		return &plan.Plan{Objects: []*plan.Object{
 			{Ref: object.Ref{Kind: "ConfigMap", Name: "a"}, Op: plan.OpUpdate},
-			{Ref: object.Ref{Kind: "ConfigMap", Name: "b"}, Op: op, Err: err},
+			{Ref: object.Ref{Kind: "ConfigMap", Name: "b"}, Op: op, Err: err, Desired: object.Object{Body: map[string]any{}}},
 		}}
 	}
 	failOn, err := failon.Parse("data", failon.ListWords())
@@ -34,13 +34,13 @@ func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 		fails    string
 	}{
 		"the same changes":             {next: newPlan(plan.OpUpdate, nil), isAtomic: true},
-		"a conflict":                   {next: newPlan(plan.OpRefuse, nil)},
-		"a conflict with --atomic":     {next: newPlan(plan.OpRefuse, nil), isAtomic: true, fails: "--atomic needs a plan"},
-		"a failed read with --fail-on": {next: unreadable, fails: "--fail-on can't check"},
+		"a conflict":                   {next: newPlan(plan.OpRefuse, nil), fails: "nothing was written"},
+		"a conflict with --atomic":     {next: newPlan(plan.OpRefuse, nil), isAtomic: true, fails: "nothing was written"},
+		"a failed read with --fail-on": {next: unreadable, fails: "nothing was written"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := &Apply{options: Options{Agreed: true}, own: ApplyOptions{Atomic: c.isAtomic}}
-			a.propose(newPlanned(newPlan(plan.OpUpdate, nil)))
+			a.propose(t.Context(), newPlanned(newPlan(plan.OpUpdate, nil)))
 			w := newWriter(a.options, acceptingObserver{})
 			err := a.replacePlan(t.Context(), w, newPlanned(c.next), &records.ChangedError{IsExpected: true})
 			if c.fails == "" {

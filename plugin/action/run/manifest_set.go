@@ -172,14 +172,15 @@ func (set *manifestSet) newHasherForLive() mask.Hasher {
 // newReleases returns the releases of built manifests.
 func (set *manifestSet) newReleases(results []builder.Result) releases.Set {
 	return releases.Set{
-		Client:   set.conn.client,
-		Commands: set.conn.lookup.Commands(),
-		Results:  results,
-		Records:  set.records,
-		Selected: set.conn.loaded.Selected,
-		Hasher:   set.hasher,
-		Remarks:  &set.remarks,
-		Hide:     set.hideReleaseSecrets,
+		Client:        set.conn.client,
+		Commands:      set.conn.lookup.Commands(),
+		Results:       results,
+		Records:       set.records,
+		Selected:      set.conn.loaded.Selected,
+		Hasher:        set.hasher,
+		Remarks:       &set.remarks,
+		Hide:          set.hideReleaseSecrets,
+		HasTazunaFile: set.conn.loaded.File.DescribesProject,
 	}
 }
 

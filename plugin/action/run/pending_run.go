@@ -9,8 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/held"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -28,33 +27,36 @@ type pendingRun struct {
 	hasWork bool
 	// question is empty if the run only waits.
 	question string
-	consent  consent
 	// finder finds the effects of the plan.
 	finder effects.Finder
-
-	// refusalErr comes from a guard that stops the whole run.
-	refusalErr error
-	// incompleteErr is set if the plan lacks objects that the run can't leave to the next one.
-	incompleteErr error
-	// endErr is a refusal with which the run will end after its writes. A dry run reports it too.
+	// facts are those for the obstacles of the plan.
+	facts obstacle.Facts
+	// foresee adds the obstacles that the advised flags cause. It may be nil.
+	foresee func(context.Context, obstacle.Facts, plan.Obstacles) plan.Obstacles
+	// isSaved is set for a saved plan, and restAdvice has the command for the manifests without obstacles.
+	isSaved    bool
+	restAdvice []string
+	// isConfirmed is set if the user has agreed already, or if no answer is needed.
+	isConfirmed bool
+	// endErr is a refusal with which a rollback or a destroy will end after its writes. A dry run reports it too.
 	endErr error
-	// forbiddenErr lists the rights that the user lacks.
-	forbiddenErr error
-	// obstacleErr is the first reason not to write, apart from rights. findEffects sets it.
-	obstacleErr error
 }
 
 // newPendingRun returns a run that will write the changed objects and records of a plan.
 func newPendingRun(compared *objectPlan, o Options, question string) pendingRun {
 	p := pendingRun{
-		conn:     compared.conn,
-		compared: compared,
-		isDryRun: o.DryRun,
-		toLock:   compared.Plan.FindChangedManifests(),
-		hasWork:  hasWork(compared.Plan) || (!o.Apply.NoWait && resumesWaiting(compared.Plan)),
-		consent:  consent{isOpen: !o.Agreed && !o.DryRun},
-		finder:   compared.newFinder(),
-		endErr:   refuseLeftovers(compared.Plan),
+		conn:        compared.conn,
+		compared:    compared,
+		isDryRun:    o.DryRun,
+		toLock:      compared.Plan.FindChangedManifests(),
+		hasWork:     hasWork(compared.Plan) || (!o.Apply.NoWait && resumesWaiting(compared.Plan)),
+		finder:      compared.newFinder(),
+		facts:       obstacle.Facts{IsPartial: true},
+		isConfirmed: o.Agreed || o.DryRun,
+	}
+	compared.Plan.Operation = o.Operation
+	if o.DryRun {
+		p.facts.Command = obstacle.DryRun
 	}
 	if hasWrites(compared.Plan) {
 		p.question = question
@@ -69,14 +71,8 @@ func newPendingRun(compared *objectPlan, o Options, question string) pendingRun 
 func (p *pendingRun) Plan() *plan.Plan { return p.compared.Plan }
 
 // IsForbidden implements Run.
-func (p *pendingRun) IsForbidden() bool { return p.forbiddenErr != nil }
-
-// Obstacle implements Run.
-func (p *pendingRun) Obstacle() error {
-	if p.forbiddenErr != nil {
-		return p.forbiddenErr
-	}
-	return p.obstacleErr
+func (p *pendingRun) IsForbidden() bool {
+	return p.Plan().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleFreeze, plan.ObstaclePermission)
 }
 
 // Question implements Run.
@@ -88,9 +84,13 @@ func (p *pendingRun) Question() string {
 }
 
 // ListWarnings implements Run.
-func (p *pendingRun) ListWarnings() []string { return p.consent.checks }
+func (p *pendingRun) ListWarnings() []string {
+	return p.Plan().Obstacles.With(plan.OutcomeAsk).ListNames()
+}
 
-func (p *pendingRun) mayWrite() bool { return p.Obstacle() == nil && !p.isDryRun }
+func (p *pendingRun) isStopped() bool { return len(p.Plan().Obstacles.With(plan.OutcomeStop)) > 0 }
+
+func (p *pendingRun) mayWrite() bool { return !p.isStopped() && !p.isDryRun }
 
 // addWork makes the run lock a record, even if the plan doesn't change it.
 func (p *pendingRun) addWork(manifest string) {
@@ -109,36 +109,52 @@ func (p *pendingRun) queueBehindRuns() {
 }
 
 // listToLock returns the manifests of toLock, sorted by name.
-func (p *pendingRun) listToLock() []plan.Manifest {
-	manifests := slice.Filter(p.compared.Plan.Manifests, func(m plan.Manifest) bool { return p.toLock.Has(m.Name) })
+func (p *pendingRun) listToLock() []plan.Manifest { return listByName(p.Plan().Manifests, p.toLock) }
+
+func listByName(all []plan.Manifest, names sets.Set[string]) []plan.Manifest {
+	manifests := slice.Filter(all, func(m plan.Manifest) bool { return names.Has(m.Name) })
 	slices.SortFunc(manifests, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return manifests
 }
 
-// review completes the first plan of a run. It checks the user's rights while it finds the effects.
+// review gives the first plan of a run its effects and its obstacles.
 func (p *pendingRun) review(ctx context.Context) error {
-	awaitRights := askForRights(ctx, p.compared, p.listToLock())
-	if err := p.findEffects(ctx); err != nil {
+	if err := p.gatherFacts(ctx); err != nil {
 		return err
 	}
-	p.forbiddenErr = checkRights(ctx, p.compared, awaitRights, p.isDryRun)
-	return nil
+	return p.judge(ctx)
 }
 
-// findEffects adds the effects to the plan. It then sets the obstacle, since --fail-on may refuse an effect.
-func (p *pendingRun) findEffects(ctx context.Context) error {
-	current := p.compared.Plan
-	if err := addEffects(ctx, p.finder, current, report.SelectObjects(current, report.Selection{})); err != nil {
+// gatherFacts checks the user's rights while it finds the effects.
+func (p *pendingRun) gatherFacts(ctx context.Context) error {
+	awaitRights := askForRights(ctx, p.compared, p.listToLock())
+	if err := p.compared.addEffects(ctx, p.finder, p.Plan()); err != nil {
 		return err
 	}
-	if p.refusalErr == nil {
-		p.refusalErr = p.refuseFindings()
+	missing, err := findMissingRights(ctx, p.compared, awaitRights, p.isDryRun)
+	p.facts.Known = append(p.facts.Known, missing...)
+	if p.isDryRun {
+		p.facts.Known = append(p.facts.Known, p.compared.findBusyLocks(ctx, p.listToLock())...)
 	}
-	p.obstacleErr = p.findObstacle()
-	if p.obstacleErr != nil && p.refusalErr == nil {
-		p.obstacleErr = appendLines(p.obstacleErr, held.ExplainPlan(current))
+	p.facts.Consent.WillAsk = !p.isConfirmed && p.question != ""
+	return err
+}
+
+// reviewAgain is review for a second plan, under the locks.
+func (p *pendingRun) reviewAgain(ctx context.Context) error {
+	if err := p.compared.addEffects(ctx, p.finder, p.Plan()); err != nil {
+		return err
 	}
-	return nil
+	return p.judge(ctx)
+}
+
+func (p *pendingRun) judge(ctx context.Context) error {
+	found := obstacle.Find(p.Plan(), p.facts)
+	if p.foresee != nil {
+		found = p.foresee(ctx, p.facts, found)
+	}
+	p.Plan().Obstacles = found
+	return ctx.Err()
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
-	"slices"
 
 	"k8s.io/klog/v2"
 
@@ -30,24 +29,28 @@ type ReleasePlan struct {
 	files    *builtFiles
 	// takeovers are the releases that an apply takes over from Helm.
 	takeovers []releases.Takeover
-	// moveErr is set if an apply must refuse the plan because of its namespace.
-	moveErr error
+	// moves keep an apply from writing into another namespace than the user expects.
+	moves plan.Obstacles
+	// options has the source and the policy, as the user has given them.
+	options Options
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy planner.Policy) (*ReleasePlan, error) {
 	b := buildOptions{started: loader.Clock.Now(), willPlan: true}
-	return buildAndPlan(ctx, loader, Options{Source: s, Choices: Choices{Plan: policy}}, b, func(f *builtFiles) (*ReleasePlan, error) {
+	o := Options{Source: s, Choices: Choices{Plan: policy}}
+	return buildAndPlan(ctx, loader, o, b, func(f *builtFiles) (*ReleasePlan, error) {
 		if err := f.conn.targets.checkAssumed(f.conn.lookup, f.conn.loaded.Selected); err != nil {
 			f.set.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
 		}
-		return f.plan(ctx, policy)
+		return f.plan(ctx, o)
 	})
 }
 
 // plan has all steps from built files to a plan. Only the planner decides about objects. The later steps add what an
 // apply does besides writing them.
-func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*ReleasePlan, error) {
+func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) {
+	user := o.Plan
 	charts := f.releases()
 
 	// Complete the policy and the inputs.
@@ -73,7 +76,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*ReleasePla
 	if err != nil {
 		return nil, err
 	}
-	p := &ReleasePlan{Plan: compared.Plan, compared: compared, files: f}
+	p := &ReleasePlan{Plan: compared.Plan, compared: compared, files: f, options: o}
 	if err := f.checkMovedImages(compared.Plan); err != nil {
 		return nil, err
 	}
@@ -86,12 +89,11 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*ReleasePla
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(p.Plan, p.takeovers, settings.Prune)
 	charts.CheckFlux(ctx, p.Plan, p.takeovers, settings.AdoptApplied)
-	p.Plan.AnnounceHolds(charts.FindHolds(p.Plan))
 	charts.NoteKeptRevisions(ctx, p.Plan)
 
 	// Look for mistakes of the user.
 	namespaces := f.describeNamespaces(p.Plan, settings.ChangeNamespace)
-	p.moveErr = namespaces.Check()
+	p.moves = namespaces.FindObstacles()
 	f.warnAboutMistakes(ctx, p.Plan, namespaces)
 	compared.completePlan()
 	return p, ctx.Err()
@@ -100,6 +102,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*ReleasePla
 // completePolicy takes the values of flags that aren't given from the tazuna.yaml. It turns pruning off if the files
 // may be incomplete.
 func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
+	policy.IsWhole = true
 	policy.FailOn = f.conn.loaded.FailOn(policy.FailOn)
 	if !policy.OnlyAdopts && !f.conn.loaded.File.IsBuiltIn { // state adopt and packages install can't take an exception
 		policy.FailOn = failon.Default().Then(policy.FailOn)
@@ -119,7 +122,7 @@ func (f *builtFiles) explainNoPruning(changesNamespace bool) planner.Unpruned {
 	hasEmptyFile := f.hasEmptyFile()
 	lacksRelease := f.releases().WarnAboutOtherContexts()
 	if hasEmptyFile {
-		return planner.Unpruned{Reason: "not pruned, because a file is empty", Remedy: "delete the empty file, or use --allow-empty-files"}
+		return planner.Unpruned{Reason: "not pruned, because a file is empty", HasEmptyFile: true}
 	}
 	if lacksRelease || len(f.failed) > 0 {
 		return planner.Unpruned{Reason: "not pruned, because a manifest failed or a release is left out"}
@@ -208,11 +211,4 @@ func (f *builtFiles) planHooks(ctx context.Context, compared *objectPlan) error 
 	charts.UpdateDeletionHooks(compared.Plan)
 	order.CheckStages(compared.Plan, orderStages(f.conn.loaded, charts.ToHook(compared.Plan)))
 	return nil
-}
-
-// areAllWritesHeld reports whether known failures leave nothing of a plan's writes.
-func (p *ReleasePlan) areAllWritesHeld() bool {
-	holds := p.files.releases().FindHolds(p.Plan)
-	return len(holds) > 0 &&
-		!slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() && !holds.Has(o) })
 }

@@ -8,25 +8,41 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 const takesFrozenObject = "the run takes an object from another manifest"
 
-// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
-func (set *manifestSet) checkFrozen(ctx context.Context) error {
+// findFreezes returns the marks of "state lock" on the selected manifests, and on those that lose an object.
+func (compared *objectPlan) findFreezes(ctx context.Context) plan.Obstacles {
+	set := compared.set
 	var selected []*state.Record
 	for _, name := range slices.Sorted(maps.Keys(set.records)) {
 		if !set.findInput(name).Unselected {
 			selected = append(selected, set.records[name])
 		}
 	}
-	return set.conn.refuseFrozen(ctx, selected)
+	return slices.Concat(set.conn.findFreeze(ctx, selected, ""), set.conn.findFreeze(ctx, compared.formerOwners, takesFrozenObject+": "))
+}
+
+// findBusyLocks names the runs that hold the locks of some manifests now.
+func (compared *objectPlan) findBusyLocks(ctx context.Context, manifests []plan.Manifest) (found plan.Obstacles) {
+	isBusy := cluster.Map(manifests, func(m plan.Manifest) bool {
+		return m.Record != nil && compared.conn.store.IsRunning(ctx, m.Record.Address())
+	})
+	for i, m := range manifests {
+		if isBusy[i] {
+			text := fmt.Sprintf("another run holds the lock of manifest %s now. --lock-timeout waits for it", m.Record.Address())
+			compared.Plan.Findings.Add(plan.Caution(plan.TypeLock, "%s", text).In(m.Name))
+			found = append(found, plan.Obstacle{Type: plan.ObstacleBusyLock, Manifests: []string{m.Name}, Message: text})
+		}
+	}
+	return found
 }
 
 // readFormerOwners returns the records outside a plan that lose an object to it.
@@ -68,8 +84,8 @@ func (set *manifestSet) isMovedOut(former planner.Input, o *plan.Object) bool {
 	return !isInFiles || theirs.ContentHash != o.ContentHash
 }
 
-// refuseFrozen returns an error if a record has a mark. It names all manifests that have the first mark.
-func (conn *connection) refuseFrozen(ctx context.Context, written []*state.Record) error {
+// findFreeze returns an obstacle if a record has a mark. Its remedy names all manifests that have the first mark.
+func (conn *connection) findFreeze(ctx context.Context, written []*state.Record, prefix string) plan.Obstacles {
 	var first *state.Record
 	var locked []targeting.Target
 	for _, rec := range written {
@@ -84,8 +100,8 @@ func (conn *connection) refuseFrozen(ctx context.Context, written []*state.Recor
 	if first == nil {
 		return nil
 	}
-	return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s",
-		describeFreeze(first), strings.Join(targeting.JoinCommands(locked, "state unlock"), "\nand: "))
+	remedy := "To allow deployments again, run: " + strings.Join(targeting.JoinCommands(locked, "state unlock"), "\nand: ")
+	return plan.Obstacles{{Type: plan.ObstacleFreeze, Message: prefix + describeFreeze(first), Remedy: remedy}}
 }
 
 // warnAboutFreezes is for the runs that a mark doesn't stop, such as a dry run and a rollback.

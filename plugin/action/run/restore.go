@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
@@ -180,7 +181,7 @@ func findFailedRead(live map[object.Ref]rollback.Live) error {
 	for _, ref := range slices.SortedFunc(maps.Keys(live), object.CompareRefs) {
 		err := live[ref].Err
 		if kinds.IsBuiltIn(ref.Group) && isFailedRequest(err) {
-			return fmt.Errorf("read %s: %w\nnothing was written: run the command again", ref, err)
+			return host.Unwritten(fmt.Errorf("read %s: %w\nrun the command again", ref, err))
 		}
 	}
 	return nil

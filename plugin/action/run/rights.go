@@ -3,8 +3,8 @@ package run
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -25,48 +25,55 @@ func askForRights(ctx context.Context, compared *objectPlan, toLock []plan.Manif
 	return cluster.ReadAhead(func() ([]cluster.Permission, error) { return compared.conn.lookup.FindMissingRights(ctx, needed) })
 }
 
-// checkRights returns an error if the user lacks a right for the planned writes. It only warns in
-// a dry run, or if the run itself may grant the rights.
-func checkRights(ctx context.Context, compared *objectPlan, awaitRights func() ([]cluster.Permission, error), isDryRun bool) error {
+// findMissingRights returns an obstacle if the user lacks a right for the planned writes, and the run can't grant it.
+// isPrediction is set if no run follows at once. The plan then gets a remark, as it does for a right that the run may
+// grant.
+func findMissingRights(
+	ctx context.Context, compared *objectPlan, awaitRights func() ([]cluster.Permission, error), isPrediction bool,
+) (plan.Obstacles, error) {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
 		compared.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
-		return nil
+		return nil, nil
 	}
-	if err != nil {
-		return err
+	if err != nil || len(missing) == 0 {
+		return nil, err
 	}
-	if len(missing) == 0 {
-		return nil
-	}
-	text := "forbidden: this run needs permissions that you don't have (see " + manual.RBAC + "):"
-	for _, right := range missing {
-		text += "\n  cannot " + right.String()
-	}
-	if slices.ContainsFunc(missing, func(right cluster.Permission) bool { return right.Namespace == state.Namespace }) {
-		text += "\n" + state.RecordNamespaceAdvice
-	}
-	if isDryRun || mayGrantRights(ctx, compared) {
+	found := describeMissingRights(compared.Plan, missing)
+	mayGet := mayGrantRights(ctx, compared, missing)
+	if isPrediction || mayGet {
+		text := strings.TrimSpace(strings.ReplaceAll(found.Message, "\n", "\n  ") + "\n" + found.Remedy)
 		compared.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
-		return nil
 	}
-	return fmt.Errorf("%s\nnothing was written", text)
+	if mayGet {
+		return nil, nil
+	}
+	return plan.Obstacles{found}, nil
 }
 
-// mayGrantRights reports whether the user can write an object of the run that may add rights. Some
-// clusters make the creator of a Namespace its administrator.
-func mayGrantRights(ctx context.Context, compared *objectPlan) bool {
-	granting := slice.Filter(compared.Plan.Objects, func(o *plan.Object) bool {
-		return o.Op.Writes() &&
-			!o.IsRemovedFromFiles() &&
-			(o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
-	})
-	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == kinds.Namespace.Kind })
-	if i >= 0 {
-		granting = granting[i : i+1]
+func describeMissingRights(p *plan.Plan, missing []cluster.Permission) plan.Obstacle {
+	found := plan.Obstacle{Type: plan.ObstaclePermission}
+	found.Message = "forbidden: this run needs permissions that you don't have (see " + manual.RBAC + "):"
+	for _, right := range missing {
+		found.Message += "\ncannot " + right.String()
 	}
-	missing, err := compared.conn.lookup.FindMissingRights(ctx, objectRights(granting))
-	return err == nil && len(granting) > 0 && len(missing) == 0
+	if slices.ContainsFunc(missing, func(right cluster.Permission) bool { return right.Namespace == state.Namespace }) {
+		found.Remedy = state.RecordNamespaceAdvice
+	}
+	mayBeMissing := func(needed cluster.Permission) bool { // one missing right stands for all names
+		return slices.ContainsFunc(missing, func(right cluster.Permission) bool {
+			right.Name = needed.Name
+			return right == needed
+		})
+	}
+	for _, m := range p.Manifests {
+		objects := slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name })
+		needed := slices.Concat(recordRights([]plan.Manifest{m}), objectRights(objects), readRights(objects))
+		if slices.ContainsFunc(needed, mayBeMissing) {
+			found.Manifests = append(found.Manifests, m.Name)
+		}
+	}
+	return found
 }
 
 // recordRights lists the rights to lock and to write records.

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -129,7 +130,7 @@ func (r *Rollback) plan(ctx context.Context) error {
 	r.queueBehindRuns()
 	r.endErr = r.refuseNewObjects()
 	if err := p.restoration.Check(p.compared.Plan, r.own.KeepSecrets); err != nil {
-		r.refusalErr = host.Refuse("%w\nnothing was written", err)
+		r.facts.Known = plan.Obstacles{{Type: plan.ObstacleRestoration, Message: err.Error()}}
 	}
 	return nil
 }
@@ -188,7 +189,7 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	p := r.current
 	if !r.hasWork {
 		w.unlock(ctx)
-		return apply.Result{}, finishUnchangedRollback(ctx, w, p)
+		return apply.Result{}, r.finishUnchanged(ctx, w)
 	}
 
 	// Store the intent, write the objects, and compare them with the revision again.
@@ -221,10 +222,11 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	return tx.outcome, err
 }
 
-// finishUnchangedRollback ends a rollback whose revision is live.
-func finishUnchangedRollback(ctx context.Context, w *writer, p *revisionPlan) error {
+// finishUnchanged ends a rollback whose revision is live.
+func (r *Rollback) finishUnchanged(ctx context.Context, w *writer) error {
+	p := r.current
 	w.dropUnchangedSecrets(ctx, p.compared, nil)
-	if err := w.judgeUnchanged(p.compared.Plan); err != nil {
+	if err := w.judgeUnchanged(&r.pendingRun); err != nil {
 		return err
 	}
 	w.amendAfterSuccess(ctx, p.compared, nil, &transaction{}, p.describe)

@@ -34,7 +34,7 @@ func (restorer restorePlanner) planWithDeletions(ctx context.Context, conn *conn
 	}
 }
 
-// findForbiddenDeletions returns the planned deletions that the user may not send. If the server doesn't say, checkRights
+// findForbiddenDeletions returns the planned deletions that the user may not send. If the server doesn't say, findMissingRights
 // reports that.
 func (compared *objectPlan) findForbiddenDeletions(ctx context.Context) sets.Set[object.Ref] {
 	deletions := slice.Filter(compared.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpDelete })

@@ -53,7 +53,7 @@ type Run interface {
 	Plan() *plan.Plan
 	// Obstacle returns the reason why Execute would refuse to start, or nil.
 	Obstacle() error
-	// IsForbidden reports whether the user lacks rights for the plan. The Obstacle lists them.
+	// IsForbidden reports whether a freeze or missing rights stop any plan. The Obstacle names them.
 	IsForbidden() bool
 	// Question returns the question that the user must confirm before Execute. It is empty if Execute writes no object.
 	Question() string

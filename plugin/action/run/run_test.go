@@ -37,7 +37,12 @@ func newBasePlan(p *plan.Plan) *objectPlan {
 // changed.
 func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 	object := func(op plan.Op, err error) *plan.Object {
-		return &plan.Object{Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: string(op)}, Op: op, Err: err, Reason: "because"}
+		ref := object.Ref{Kind: "ConfigMap", Namespace: "x", Name: string(op)}
+		o := &plan.Object{Ref: ref, Op: op, Err: err, Reason: "because"}
+		if op == plan.OpRefuse { // it is no deletion
+			o.Desired.Body = map[string]any{}
+		}
+		return o
 	}
 	update, refused := object(plan.OpUpdate, nil), object(plan.OpRefuse, nil)
 	unserved := object(plan.OpError, &cluster.ErrNoKind{})
@@ -52,12 +57,12 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		verdict  apply.RunVerdict
 	}{
 		"changes":                       {plan: plan.Plan{Objects: []*plan.Object{update}}, question: "Apply these changes"},
-		"changes and a refused object":  {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, question: "Apply these changes"},
+		"changes and a refused object":  {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, fails: "nothing was written", verdict: apply.VerdictRefused},
 		"a record to write":             {plan: plan.Plan{Manifests: []plan.Manifest{{Repair: plan.Repair{Reason: "why"}}}}, question: "Apply these changes"},
 		"a deletion":                    {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpDelete, nil)}}, destroys: true, question: "Destroy these objects"},
 		"nothing to do":                 {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpNone, nil)}}, verdict: apply.VerdictDone},
 		"only a refused object":         {plan: plan.Plan{Objects: []*plan.Object{refused}}, fails: "nothing was written", verdict: apply.VerdictRefused},
-		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, own: ApplyOptions{Atomic: true}, fails: "--atomic needs a plan that can be applied completely", verdict: apply.VerdictRefused},
+		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, own: ApplyOptions{Atomic: true}, fails: "nothing was written", verdict: apply.VerdictRefused},
 		"a dry run":                     {plan: plan.Plan{Objects: []*plan.Object{update}}, options: Options{DryRun: true}, verdict: apply.VerdictDone},
 		"a kind that isn't served":      {plan: plan.Plan{Objects: []*plan.Object{update, unserved}}, fails: "nothing was written", verdict: apply.VerdictFailed},
 		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, OrderErr: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
@@ -71,7 +76,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 				return
 			}
 			r := &Apply{options: c.options, own: c.own}
-			r.propose(newPlanned(&c.plan))
+			r.propose(t.Context(), newPlanned(&c.plan))
 			require.NoError(t, r.review(t.Context()))
 			require.Equal(t, c.question, r.Question())
 			if c.question != "" {

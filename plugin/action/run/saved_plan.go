@@ -8,16 +8,12 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // PlanKeyVariable is an environment variable with the secret key for the hashes in a saved plan.
@@ -34,13 +30,9 @@ type SavedPlan struct {
 	Path string
 }
 
-// Save writes the plan to a file for a later run. flags are the flags that affect the plan. It
-// fails if an object couldn't be compared.
+// Save writes the plan to a file for a later run. flags are the flags that affect the plan. No object
+// of the plan may have failed.
 func (p *ReleasePlan) Save(ctx context.Context, path string, flags map[string][]string) error {
-	failed := p.Plan.Failed()
-	if len(failed) > 0 {
-		return errors.Join(append(failed, errors.New("the plan is not saved"))...)
-	}
 	if err := p.compared.conn.loaded.NeedRecord(); err != nil {
 		return err
 	}
@@ -49,26 +41,6 @@ func (p *ReleasePlan) Save(ctx context.Context, path string, flags map[string][]
 		return err
 	}
 	return saved.Write(path, f)
-}
-
-// DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
-// complete plan can be applied. Default checks don't count, since apply can accept them without a new plan.
-func (p *ReleasePlan) DescribeObstacle() string {
-	for _, err := range []error{report.CheckFailOn(p.Plan), p.Plan.OrderErr, p.moveErr} {
-		if err != nil && plan.AsDefaultStop(err) == nil {
-			return "it: " + err.Error()
-		}
-	}
-	var refused []object.Ref
-	for _, o := range p.Plan.Objects {
-		if o.Op.IsRefusal() {
-			refused = append(refused, o.Ref)
-		}
-	}
-	if len(refused) == 0 {
-		return ""
-	}
-	return wording.List(refused, maxRefusals) + "."
 }
 
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
@@ -133,71 +105,73 @@ func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource
 	}
 }
 
-// check returns an error if a plan differs from the saved one.
-func (s *SavedPlan) check(ctx context.Context, f *builtFiles, p *plan.Plan) error {
+// check returns an obstacle if a plan differs from the saved one.
+func (s *SavedPlan) check(ctx context.Context, f *builtFiles, p *plan.Plan) (plan.Obstacles, error) {
 	uid, err := f.conn.client.ClusterUID(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
 	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p, uid))
 	if other != "" {
-		return s.outdatedError([]string{other})
+		return s.describeOutdated(other), nil
 	}
 	if p.DeletionExcess != "" { // a new plan wouldn't help
-		return host.Refuse("nothing of the plan in %s was written, because %s", s.Path, p.DeletionExcess)
+		return refuseSavedPlan(fmt.Sprintf("the plan in %s is refused, because %s", s.Path, p.DeletionExcess)), nil
 	}
 	current, err := f.makePlanFile(ctx, p, s.File.Flags, &s.File.KeyedBy)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := s.checkValues(current.Values); err != nil {
-		return err
+		return nil, err
 	}
 	changes := saved.Changes(s.File, current)
-	if len(changes) > 0 {
-		return s.mismatchError(current, changes)
+	if len(changes) == 0 {
+		changes, err = s.listDroppedDeletions(ctx, f.conn, current)
 	}
-	return s.checkDeletions(ctx, f.conn, current)
+	if err != nil || len(changes) == 0 {
+		return nil, err
+	}
+	return s.describeMismatch(current, changes), nil
 }
 
-// checkDeletions refuses a plan that lacks a saved deletion, unless the object is already deleted.
-func (s *SavedPlan) checkDeletions(ctx context.Context, conn *connection, current *saved.File) error {
+// listDroppedDeletions names the saved deletions that a plan lacks, unless the object is already deleted.
+func (s *SavedPlan) listDroppedDeletions(ctx context.Context, conn *connection, current *saved.File) (changes []string, _ error) {
 	entries := saved.ListDroppedDeletions(s.File, current)
 	live, err := inventory.Live(ctx, conn.client, entries)
 	if err != nil {
-		return fmt.Errorf("check the deletions of %s: %w", s.Path, err)
+		return nil, fmt.Errorf("check the deletions of %s: %w", s.Path, err)
 	}
-	var changes []string
 	for _, e := range entries {
 		found := live[e.Key]
 		_, isUnserved := errors.AsType[*cluster.ErrNoKind](found.Err) // the plan has deleted its CRD too
 		if found.Err != nil && !isUnserved {
-			return fmt.Errorf("check the deletion of %s in %s: %w", e.Key.Ref(), s.Path, found.Err)
+			return nil, fmt.Errorf("check the deletion of %s in %s: %w", e.Key.Ref(), s.Path, found.Err)
 		}
 		if found.Object != nil && found.Object.GetDeletionTimestamp() == nil {
 			changes = append(changes, e.Key.Ref().String()+": it was to be deleted and would now stay")
 		}
 	}
-	if len(changes) == 0 {
-		return nil
-	}
-	return s.mismatchError(current, changes)
+	return changes, nil
 }
 
-// mismatchError names both builds if they differ, since another build may plan the same files otherwise.
-func (s *SavedPlan) mismatchError(current *saved.File, changes []string) error {
+// describeMismatch names both builds if they differ, since another build may plan the same files otherwise.
+func (s *SavedPlan) describeMismatch(current *saved.File, changes []string) plan.Obstacles {
 	if s.File.ToolVersion == current.ToolVersion {
-		return s.outdatedError(changes)
+		return s.describeOutdated(changes...)
 	}
-	return host.Refuse("the plan in %s was saved by another build and doesn't match, so nothing was written. "+
-		"That build is %q, and this one is %q. Save a new plan with this build:\n  %s",
-		s.Path, s.File.ToolVersion, current.ToolVersion, strings.Join(changes, "\n  "))
+	return refuseSavedPlan(fmt.Sprintf("the plan in %s was saved by another build and doesn't match. "+
+		"That build is %q, and this one is %q. Save a new plan with this build:\n%s",
+		s.Path, s.File.ToolVersion, current.ToolVersion, strings.Join(changes, "\n")))
 }
 
-func (s *SavedPlan) outdatedError(changes []string) error {
-	return host.Refuse("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s",
-		s.Path, strings.Join(changes, "\n  "))
+func (s *SavedPlan) describeOutdated(changes ...string) plan.Obstacles {
+	return refuseSavedPlan(fmt.Sprintf("the plan in %s is out of date. Save a new plan:\n%s", s.Path, strings.Join(changes, "\n")))
+}
+
+func refuseSavedPlan(message string) plan.Obstacles {
+	return plan.Obstacles{{Type: plan.ObstacleSavedPlan, Message: message}}
 }
 
 // digest returns a hash of the saved plan for the record; empty without a saved plan.

@@ -165,10 +165,11 @@ func (w *writer) findReloads(ctx context.Context, compared *objectPlan) []plan.R
 
 // judgeUnchanged ends a run that has nothing to write. If an object has failed since it was applied, that is an
 // error, as if the run had waited for it.
-func (w *writer) judgeUnchanged(p *plan.Plan) error {
-	if err := refusalError(p); err != nil {
-		return fmt.Errorf("%w\nnothing was written", err)
+func (w *writer) judgeUnchanged(pending *pendingRun) error {
+	if err := pending.checkNothingLeft(); err != nil {
+		return err
 	}
+	p := pending.Plan()
 	var failed []error
 	for _, u := range p.NotReady() {
 		if u.Failed && !w.options.Apply.NoWait {

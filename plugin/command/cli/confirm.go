@@ -10,11 +10,12 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // ErrQuestionInterrupted reports a signal while the run waits for an answer.
-var ErrQuestionInterrupted = Exit(ExitInterrupted, errors.New("interrupted: nothing was written"))
+var ErrQuestionInterrupted = Exit(ExitInterrupted, host.Unwritten(errors.New("interrupted")))
 
 // Confirm asks the user before a write. If there is no terminal and yes isn't set, it
 // refuses.
@@ -67,7 +68,7 @@ func ReadAnswer(ctx context.Context, in io.Reader) (string, error) {
 		return "", ErrQuestionInterrupted
 	case r := <-replies:
 		if r.err != nil && r.text == "" {
-			return "", Exit(ExitRefused, errors.New("no answer: nothing was written"))
+			return "", Exit(ExitRefused, host.Unwritten(errors.New("no answer")))
 		}
 		return strings.ToLower(strings.TrimSpace(r.text)), nil
 	}
@@ -79,7 +80,7 @@ func CheckAnswer(answer string) error {
 	case "y", "yes":
 		return nil
 	default:
-		return Exit(ExitRefused, errors.New("not confirmed: nothing was written"))
+		return Exit(ExitRefused, host.Unwritten(errors.New("not confirmed")))
 	}
 }
 
@@ -100,7 +101,7 @@ func (e *Env) AnswerSource() (*os.File, func(), error) {
 			return tty, func() { closeSoon(tty) }, nil
 		}
 	}
-	return nil, nil, Exit(ExitRefused, errors.New("can't ask for confirmation without a terminal: use --yes; nothing was written"))
+	return nil, nil, Exit(ExitRefused, host.Unwritten(errors.New("can't ask for confirmation without a terminal: use --yes")))
 }
 
 // closeSoon closes a terminal without waiting, because the close may block as long as a

@@ -18,9 +18,9 @@ func TestConfirmationReadsAnswer(t *testing.T) {
 		"y":                 {"y\n", ""},
 		"yes in upper case": {"YES\n", ""},
 		"no line break":     {"y", ""},
-		"n":                 {"n\n", "not confirmed: nothing was written"},
-		"only Enter":        {"\n", "not confirmed: nothing was written"},
-		"end of file":       {"", "no answer: nothing was written"},
+		"n":                 {"n\n", "nothing was written: not confirmed"},
+		"only Enter":        {"\n", "nothing was written: not confirmed"},
+		"end of file":       {"", "nothing was written: no answer"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -47,7 +47,7 @@ func TestConfirmationStopsOnInterrupt(t *testing.T) {
 	case err := <-ended:
 		code, message := ExitCode(ctx, err)
 		require.Equal(t, ExitInterrupted, code)
-		require.Equal(t, "interrupted: nothing was written", message)
+		require.Equal(t, "nothing was written: interrupted", message)
 	case <-time.After(time.Minute):
 		t.Fatal("the question still waits for an answer")
 	}

@@ -36,7 +36,7 @@ type Options struct {
 // AddFlag adds --environments.
 func (o *Options) AddFlag(cmd *cobra.Command) {
 	flags.For(cmd).StringSliceVar(&o.asked, Flag, nil, "Run for several environments of the tazuna.yaml, such as staging,prod or all",
-		flags.Selection, flags.NotInHelmDiff, flags.NotInUndo,
+		flags.Selection, flags.NotInHelmDiff, flags.DependsOnManifests, flags.NotInUndo,
 		flags.InShortHelp("apply", "diff", "status"), flags.Briefly("Several environments, in this order, or all"))
 }
 

@@ -52,6 +52,10 @@ const (
 	NotInUndo  Trait = "not in an undo"
 )
 
+// DependsOnManifests marks a flag that selects manifests, or that changes only some. A command for the manifests without
+// obstacles doesn't repeat it as it is.
+const DependsOnManifests Trait = "depends on the manifests"
+
 // The traits of flags that can't be used with another flag.
 const (
 	NotWithEnvironments Trait = "not with --environments"

@@ -42,10 +42,10 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	f.Var((*ManifestNames)(&s.Manifests), "manifest",
 		"Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo,
+		flags.Common, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags",
-		flags.Selection, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm)
+		flags.Selection, flags.NotInHelmDiff, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo, flags.NotWithHelm)
 	forBuild.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if an input file is empty, as after a failed download",
@@ -69,27 +69,27 @@ func AddBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil,
 		"Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag",
-		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo,
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("Replace an image in all containers: NAME:TAG"))
 	f.StringSliceVar(&o.Values, override.FlagValues, nil,
 		"Merge these files over the values of the selected chart; - is standard input",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
+		flags.Input, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
 	f.StringArrayVar(&o.Set, override.FlagSet, nil,
 		"Set values of the selected chart, with Helm's syntax: KEY=VALUE,...",
-		flags.Input, flags.NotInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
+		flags.Input, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
 	f.StringArrayVar(&o.SetString, override.FlagSetString, nil,
-		"Set values of the selected chart as strings: KEY=VALUE,...", flags.Input, flags.NotInPlan, flags.NotInUndo)
+		"Set values of the selected chart as strings: KEY=VALUE,...", flags.Input, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo)
 	f.StringArrayVar(&o.SetJSON, override.FlagSetJSON, nil,
 		"Set values of the selected chart from JSON: KEY=JSON,... or one object",
-		flags.Input, flags.NotInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo)
 	f.StringArrayVar(&o.SetFile, override.FlagSetFile, nil,
 		"Set values of the selected chart to the content of files: KEY=PATH,...",
-		flags.Input, flags.NotInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo)
 	f.StringArrayVar(&o.SetLiteral, override.FlagSetLiteral, nil,
 		"Set one value of the selected chart to a text, also with commas: KEY=TEXT",
-		flags.Input, flags.NotInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo)
 	f.StringArrayVar(&o.Vars, override.FlagVar, nil, "Set a variable that the environment declares: NAME=VALUE",
-		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.DependsOnManifests, flags.NotInUndo)
 }
 
 const (
@@ -118,7 +118,7 @@ func AddFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	f.VarP(environmentValue{s}, "environment", "e",
 		"Environment of the tazuna.yaml. Selects its context, namespace and variables",
-		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.BoolVar(&s.Lenient, "lenient", false,
 		"Warn instead of failing on mistakes that other tools accept, such as unknown fields in tazuna.yaml, variables that YAML changes, and unused keys of --set",

@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -110,8 +112,8 @@ func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
 	if err := errors.Join(compareErr, env.PrintResult(o.output, result, printText)); err != nil {
 		return err
 	}
-	if err := (&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}).CheckFailOn(); err != nil {
-		return cli.Exit(cli.ExitRefused, err)
+	if found := obstacle.FindInReport(&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}); len(found) > 0 {
+		return cli.Exit(cli.ExitRefused, errors.New(strings.Join(append(found.ListReasons(nil), found.ListAdvice()...), "\n")))
 	}
 	if o.exitCode && (covered.HasGap || len(result.Names()) > 0) {
 		return &cli.ExitError{Code: cli.ExitFailed}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -152,8 +153,8 @@ func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written",
-		strings.Join(there, ", "), why))
+	return cli.Exit(cli.ExitRefused, host.Unwritten(fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them",
+		strings.Join(there, ", "), why)))
 }
 
 func (o *forgetOptions) forgetDamaged(

@@ -23,7 +23,8 @@ type display struct {
 	view     *views.Options
 	progress *progressOptions
 	// prunes is the value of --prune.
-	prunes bool
+	prunes   bool
+	isDryRun bool
 	// selects offers the answer "select". except has the objects that the user has switched off.
 	selects bool
 	except  map[object.Ref]bool
@@ -34,7 +35,7 @@ func (d *display) streamsEvents() bool { return d.view.Output.Value == views.Out
 // drawsTable reports whether the progress is a table, which ends with the cause of each failure.
 func (d *display) drawsTable() bool { return !d.streamsEvents() && d.progress.drawsTable(d.env) }
 
-// showRun shows a planned run with showPlan, unless the user lacks the rights for it.
+// showRun shows a planned run with showPlan, unless the user may not start it.
 func (d *display) showRun(ctx context.Context, r run.Run, showPlan func(context.Context, *plan.Plan) error) error {
 	if r.IsForbidden() {
 		return nil

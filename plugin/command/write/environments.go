@@ -97,7 +97,7 @@ func (o *Options) showEach(ctx context.Context, env *cli.Env, all []environments
 }
 
 func (o *Options) displayIn(env *cli.Env) *display {
-	return &display{env: env, view: &o.View, progress: &o.progress, prunes: o.Run.Plan.Prune}
+	return &display{env: env, view: &o.View, progress: &o.progress, prunes: o.Run.Plan.Prune, isDryRun: o.Run.DryRun}
 }
 
 // askForEach returns the question for all runs that write. Without such a run, it has no text.

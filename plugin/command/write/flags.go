@@ -10,11 +10,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // AddApplyFlags adds the flags that apply and state sync have in common.
 func (o *Options) AddApplyFlags(cmd *cobra.Command) {
+	o.applyCommand = cmd
 	options.AddSourceFlags(cmd, &o.Run.Source)
 	options.AddClusterOverrideFlags(cmd, &o.Run.Source)
 	o.View.AddFlags(cmd)
@@ -27,7 +29,7 @@ func (o *Options) AddApplyFlags(cmd *cobra.Command) {
 	options.AddValidateFlag(cmd, &o.Run.Source)
 	f := flags.For(cmd)
 	f.BoolVar(&o.Apply.Atomic, "atomic", false,
-		"Refuse a plan that can't be applied completely, and roll back a failed run",
+		"Roll back a failed run, and refuse a plan that can't delete all it should",
 		flags.Common, flags.NotInUndo, flags.InShortHelp("apply"))
 	f.BoolVar(&o.Run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects",
 		flags.Changes, flags.NotInUndo)
@@ -89,4 +91,23 @@ func (o *Options) AddHistoryFlags(cmd *cobra.Command) {
 func (o *Options) AddSelectFlags(cmd *cobra.Command) {
 	o.selected = &options.Selection{}
 	o.selected.AddFlags(cmd)
+}
+
+// spellRepeated returns the given flags that a command for some of the manifests needs too. shell.Builder adds those
+// for the cluster.
+func spellRepeated(cmd *cobra.Command) (arguments []string) {
+	for _, f := range flags.ListGiven(cmd.Flags()) {
+		isOwn := cmd.LocalFlags().Lookup(f.Name) != nil || f.Name == "namespace"
+		if !isOwn || flags.Has(f, flags.DependsOnManifests) {
+			continue
+		}
+		for _, value := range flags.ReadValue(f) {
+			if value == f.NoOptDefVal && value != "" {
+				arguments = append(arguments, "--"+f.Name)
+			} else {
+				arguments = append(arguments, "--"+f.Name+"="+mask.URL(value))
+			}
+		}
+	}
+	return arguments
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
@@ -34,6 +35,8 @@ type Options struct {
 	logs *pflag.Flag
 	// undoFlags is nil for commands that restore no objects.
 	undoFlags *pflag.FlagSet
+	// applyCommand is nil for commands that apply no files.
+	applyCommand *cobra.Command
 }
 
 // NewOptions returns the defaults for an operation such as run.OperationRollback.
@@ -58,6 +61,9 @@ func (o *Options) Complete() (err error) {
 		if err != nil {
 			return err
 		}
+	}
+	if o.applyCommand != nil {
+		o.Apply.Flags = spellRepeated(o.applyCommand)
 	}
 	if o.undoFlags != nil {
 		o.Run.Undo, err = newUndoChoices(o.undoFlags)

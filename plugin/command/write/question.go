@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -35,40 +38,59 @@ func (q question) ask(ctx context.Context, env *cli.Env, more string) (string, e
 // checkAnswer returns an error unless the user confirms. A habitual "y" accepts no warning.
 func (q question) checkAnswer(answer string) error {
 	if answer == "y" && len(q.warnings) > 0 {
-		return cli.Exit(cli.ExitRefused, errors.New(`to accept warnings, type "yes": nothing was written`))
+		return cli.Exit(cli.ExitRefused, host.Unwritten(errors.New(`to accept warnings, type "yes"`)))
 	}
 	return cli.CheckAnswer(answer)
 }
 
-// confirm asks the user to confirm a plan. It repeats the question after "view" and a cancelled
-// "select". If the result isn't nil, the user wants to see a new plan without these objects.
+// confirm asks the user to confirm a plan. If the result isn't nil, the user wants to see a new plan without these
+// objects.
 func (d *display) confirm(ctx context.Context, r run.Run) (map[object.Ref]bool, error) {
 	p := r.Plan()
 	q := question{text: fmt.Sprintf("%s in context %q", r.Question(), p.Context.Context), warnings: r.ListWarnings()}
 	more := "or v(iew): "
-	selects := d.selects && d.env.Redraws(d.env.ErrOut)
-	if selects {
+	if d.canSelect() {
 		more = "or v(iew), s(elect): "
 	}
-	for {
-		answer, err := q.ask(ctx, d.env, more)
+	answer, except, err := d.askAboutPlan(ctx, p, func() (string, error) { return q.ask(ctx, d.env, more) })
+	if except != nil || err != nil {
+		return except, err
+	}
+	return nil, q.checkAnswer(answer)
+}
+
+// offerSelection is confirm for a run without a question. If refused objects stop it, the user may select the others.
+func (d *display) offerSelection(ctx context.Context, r run.Run) (map[object.Ref]bool, error) {
+	p := r.Plan()
+	if len(p.Obstacles.ListStoppingObjects()) == 0 || !p.Writes() || d.isDryRun || !d.canSelect() || !d.env.CanAsk() {
+		return nil, nil
+	}
+	const text = "The refused objects stop this run. To apply others on purpose, s(elect) them. Or v(iew), q(uit): "
+	_, except, err := d.askAboutPlan(ctx, p, func() (string, error) { return d.env.Prompt(ctx, text) })
+	return except, err
+}
+
+func (d *display) canSelect() bool { return d.selects && d.env.Redraws(d.env.ErrOut) }
+
+// askAboutPlan repeats a question after "view" and a cancelled "select". It returns the last answer, and the objects
+// that the user has switched off.
+func (d *display) askAboutPlan(
+	ctx context.Context, p *plan.Plan, ask func() (string, error),
+) (answer string, except map[object.Ref]bool, err error) {
+	for except == nil && err == nil {
+		answer, err = ask()
 		switch {
 		case err != nil:
-			return nil, err
 		case answer == "v" || answer == "view":
-			if err := d.viewAll(ctx, p); err != nil {
-				return nil, err
-			}
-		case selects && (answer == "s" || answer == "select"):
-			except, err := d.choose(ctx, p)
-			if except != nil || err != nil {
-				d.except = except
-				return except, err
-			}
+			err = d.viewAll(ctx, p)
+		case d.canSelect() && (answer == "s" || answer == "select"):
+			except, err = d.choose(ctx, p)
 		default:
-			return nil, q.checkAnswer(answer)
+			return answer, nil, nil
 		}
 	}
+	d.except = except
+	return answer, except, err
 }
 
 // offerSecrets asks on a terminal whether a rollback should restore secret values too. It returns the new rollback if
@@ -115,9 +137,11 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	offered.Objects = slices.Concat(
 		slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Op != plan.OpNone }),
 		slice.Filter(p.Omitted, func(o *plan.Object) bool { return d.except[o.Ref] }))
+	refused := sets.New(p.Obstacles.ListStoppingObjects()...)
 	var choices []review.Choice
 	for i, report := range d.view.Report(d.env, &offered).Objects {
-		choices = append(choices, review.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
+		ref := offered.Objects[i].Ref
+		choices = append(choices, review.Choice{Object: report, Off: d.except[ref] || refused.Has(ref)})
 	}
 	o, err := d.view.PrintOptions(d.env)
 	if err != nil {

@@ -61,10 +61,11 @@ func (o *Options) review(ctx context.Context, r run.Run, d *display) (run.Run, e
 				continue
 			}
 		}
+		ask := d.confirm
 		if r.Question() == "" {
-			return r, nil
+			ask = d.offerSelection
 		}
-		except, err := d.confirm(ctx, r)
+		except, err := ask(ctx, r)
 		if err != nil {
 			return r, err
 		}

@@ -1,5 +1,5 @@
 // Package plan holds the data of a plan: its objects, their operations and their differences. It
-// sends no requests. Its only decisions follow from that data alone, as in holds.go.
+// sends no requests. Its only decisions follow from that data alone.
 //
 // Flow:
 //
@@ -31,6 +31,7 @@
 //	held       names the steps that a failure holds back, and the way forward
 //	order      decides which object waits for which
 //	effects    what a plan will do to the running cluster
+//	obstacle   whether a run can apply the whole plan
 //	report     the masked form of a plan, for the views
 //	saved      a plan in a file
 package plan

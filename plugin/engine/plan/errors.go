@@ -20,8 +20,7 @@ func (*Plan) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
 // MarshalJSON always returns ErrUnmarshalable.
 func (*Object) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
 
-// InvalidError means that the server refuses a new object. A run with such an object writes
-// nothing.
+// InvalidError means that the server refuses a new object.
 type InvalidError struct {
 	// Lines name file, line, object, field and fault.
 	Lines []string
@@ -30,8 +29,7 @@ type InvalidError struct {
 // Error returns one line for each fault.
 func (e *InvalidError) Error() string { return strings.Join(e.Lines, "\n") }
 
-// LocatedError has lines that name their file and object. Unlike an InvalidError, it doesn't stop
-// the other objects of the run.
+// LocatedError is the refusal of an update. Its lines name their file and object.
 type LocatedError string
 
 // Error returns the lines.

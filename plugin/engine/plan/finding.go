@@ -149,6 +149,19 @@ func (f Finding) Predicate() string { return strings.TrimPrefix(f.Message, f.Obj
 // FailOnValue returns the value with which --fail-on names the finding.
 func (f Finding) FailOnValue() string { return cmp.Or(f.FailOnName, f.Type) }
 
+// ListManifests returns the manifests whose objects cause the finding, as far as they are known.
+func (f Finding) ListManifests() (manifests []string) {
+	if f.Manifest != "" {
+		manifests = []string{f.Manifest}
+	}
+	for _, o := range f.Sources {
+		if o.Manifest != "" {
+			manifests = appendNew(manifests, o.Manifest)
+		}
+	}
+	return manifests
+}
+
 // Weight returns the severity for a view. It shows an accepted warning as a note.
 func (f Finding) Weight() Severity {
 	if f.Accepted && f.Severity == SeverityWarning {

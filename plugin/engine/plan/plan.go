@@ -57,6 +57,10 @@ type Plan struct {
 	DeletionExcess string
 	// Findings has the effects and the remarks, except those that an Object has itself.
 	Findings Findings
+	// Obstacles are set by the command that judges the plan. Operation is the command that would run it, such as
+	// "apply". It is empty if another tool would.
+	Obstacles Obstacles
+	Operation string
 	// FailOn names the findings that stop the run.
 	FailOn failon.List
 	// Rules are the rules used for planning. They may be nil.
@@ -133,8 +137,8 @@ type Leftover struct {
 	Revision int `json:"revision,omitempty"`
 	// ForgetCommand is set for a protected object that only stays because the run has no --prune.
 	ForgetCommand string `json:"-"`
-	// Remedy is set if the run should delete the object, and ends with a refusal because it may not. It is the next step.
-	Remedy string `json:"-"`
+	// HasEmptyFile is set if the run only keeps the object because an input file is empty.
+	HasEmptyFile bool `json:"-"`
 	// InUse is set if the object only stays because others refer to it.
 	InUse bool `json:"-"`
 	// Outlives is set for a created Namespace or a CRD of crds/, which stays after its release.

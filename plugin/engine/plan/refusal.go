@@ -22,6 +22,8 @@ const (
 	Prune           Remedy = "--prune"
 	PruneProtected  Remedy = "--prune-protected"
 	PruneDependents Remedy = "--prune-dependents"
+	ChangeNamespace Remedy = "--change-namespace"
+	AllowEmptyFiles Remedy = "--allow-empty-files"
 )
 
 // RefuseUnless refuses the object, and notes the flag that would allow its operation.
@@ -33,6 +35,9 @@ func (o *Object) RefuseUnless(remedy Remedy, reason string) {
 // IsRefusal reports whether the operation leaves an object unwritten because of a conflict, a guard
 // or the server.
 func (op Op) IsRefusal() bool { return op == OpRefuse || op == OpBlocked }
+
+// HasConflict reports whether the plan refuses the object because other managers own its changed fields.
+func (o *Object) HasConflict() bool { return o.Op == OpRefuse && o.Reason == "" }
 
 // DescribeConflicts explains a refusal by its conflicts. It names the fields and their owners, and
 // --adopt if that flag resolves them. It contains no values, and is empty without conflicts.

@@ -41,14 +41,30 @@ func (c *Client) IsAllowed(ctx context.Context, right Permission) (bool, error) 
 	return allowed, err
 }
 
-// Username asks the server for the name of the user, as `kubectl auth whoami` does.
-func (c *Client) Username(ctx context.Context) (string, error) {
+// User is the identity with which the server knows the client.
+type User struct {
+	Name   string
+	Groups []string
+}
+
+// WhoAmI asks the server for the user, as `kubectl auth whoami` does.
+func (c *Client) WhoAmI(ctx context.Context) (user User, _ error) {
 	answer, err := c.review(ctx, "authentication.k8s.io", "SelfSubjectReview", map[string]any{})
 	if err != nil {
-		return "", err
+		return user, err
 	}
-	name, _, err := unstructured.NestedString(answer.Object, "status", "userInfo", "username")
-	return name, err
+	user.Name, _, err = unstructured.NestedString(answer.Object, "status", "userInfo", "username")
+	if err != nil {
+		return user, err
+	}
+	user.Groups, _, err = unstructured.NestedStringSlice(answer.Object, "status", "userInfo", "groups")
+	return user, err
+}
+
+// Username returns the name of WhoAmI.
+func (c *Client) Username(ctx context.Context) (string, error) {
+	user, err := c.WhoAmI(ctx)
+	return user.Name, err
 }
 
 // review sends a question in the form of an object.

@@ -1,10 +1,8 @@
 package preflight
 
 import (
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -30,13 +28,10 @@ type Namespaces struct {
 	AllowsMove bool
 }
 
-// Warn returns the notes about an ignored -n, about other files, and about a refusal of Check.
+// Warn returns the notes about an ignored -n, and about other files.
 func (n Namespaces) Warn() (findings plan.Findings) {
 	findings.AddEach(plan.SeverityCaution, plan.TypeTarget, n.describeIgnoredNamespace())
 	findings.AddEach(plan.SeverityCaution, plan.TypeTarget, n.describeOtherSources())
-	if n.Check() != nil { // the earlier notes have the details
-		findings.Add(plan.Caution(plan.TypeTarget, "apply refuses this plan because of its namespace"))
-	}
 	return findings
 }
 
@@ -86,13 +81,13 @@ func (n Namespaces) describeOtherSources() (texts []string) {
 	return texts
 }
 
-// Check returns an error if the plan would move objects to another namespace because of -n, and so
+// FindObstacles refuses a plan that would move objects to another namespace because of -n, and so
 // delete them from their recorded namespace. -n may be mistyped, or two namespaces may have a
 // manifest of the same name. Once the record lists the objects in the new namespace too, the old
 // ones can be deleted. It also refuses the results of describeOtherSources and checkNamespaceChoice.
-func (n Namespaces) Check() error {
+func (n Namespaces) FindObstacles() (found plan.Obstacles) {
 	if err := n.checkNamespaceChoice(); err != nil {
-		return err
+		return plan.Obstacles{{Type: plan.ObstacleNamespace, Message: err.Error()}}
 	}
 	if n.AllowsMove {
 		return nil
@@ -110,10 +105,10 @@ func (n Namespaces) Check() error {
 				m.Name, from, m.DefaultNamespace, wording.Count(moved, "object")))
 		}
 	}
-	if len(texts) == 0 {
-		return nil
+	for _, text := range texts {
+		found = append(found, plan.Obstacle{Type: plan.ObstacleNamespace, Message: text, Flags: []plan.Remedy{plan.ChangeNamespace}})
 	}
-	return errors.New(strings.Join(texts, "\n"))
+	return found
 }
 
 // countMoved counts the deletions in a namespace whose objects are new to the record in the default

@@ -36,9 +36,9 @@ func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 				Manifests: []plan.Manifest{{Name: "m", DefaultNamespace: "new", Record: state.RecordOf("m", c.recorded)}},
 			}
 			n := Namespaces{Plan: p, Targets: map[string]targeting.Target{"m": {FormerNamespace: c.from}}}
-			assert.Equal(t, c.refused, n.Check() != nil)
+			assert.Equal(t, c.refused, len(n.FindObstacles()) > 0)
 			n.AllowsMove = true
-			assert.NoError(t, n.Check())
+			assert.Empty(t, n.FindObstacles())
 		})
 	}
 }
@@ -59,11 +59,11 @@ func TestOtherFilesAndAnIgnoredFlagAreRefused(t *testing.T) {
 	}{
 		"the same files in a new namespace": {built: "staging", source: "first"},
 		"other files in the same namespace": {built: "shop", source: "second"},
-		"other files in a new namespace":    {built: "staging", source: "second", notes: 2, isRefused: true},
-		"a new -n without effect":           {built: "shop", target: targeting.Target{TypedNamespace: "x", HasNewFlag: true}, notes: 2, isRefused: true},
+		"other files in a new namespace":    {built: "staging", source: "second", notes: 1, isRefused: true},
+		"a new -n without effect":           {built: "shop", target: targeting.Target{TypedNamespace: "x", HasNewFlag: true}, notes: 1, isRefused: true},
 		"the same for a chart":              {built: "shop", target: targeting.Target{TypedNamespace: "x", HasNewFlag: true}, isChart: true, notes: 1},
 		"the usual -n without effect":       {built: "shop", target: targeting.Target{TypedNamespace: "x"}, notes: 1},
-		"the context has another namespace": {built: "shop", target: targeting.Target{ContextErr: assert.AnError}, notes: 1, isRefused: true},
+		"the context has another namespace": {built: "shop", target: targeting.Target{ContextErr: assert.AnError}, isRefused: true},
 	} {
 		rec := state.RecordOf("m", []state.Entry{{Key: state.KeyOf("m", newSettings("shop"))}})
 		rec.Source = "first"
@@ -78,7 +78,7 @@ func TestOtherFilesAndAnIgnoredFlagAreRefused(t *testing.T) {
 			Sources:       map[string]string{"m": c.source},
 			HasPlainFiles: map[string]bool{"m": !c.isChart},
 		}
-		assert.Equal(t, c.isRefused, n.Check() != nil, name)
+		assert.Equal(t, c.isRefused, len(n.FindObstacles()) > 0, name)
 		assert.Len(t, n.Warn(), c.notes, name)
 	}
 }

@@ -62,8 +62,8 @@ func ListDeployedSince(first map[string]*state.Record, second *plan.Plan) (all [
 func RefuseOvertaken(since []Deployed, heads OlderHeads) error {
 	for _, d := range since {
 		if head, isOlder := heads[d.Commit]; isOlder {
-			return host.Refuse("%s. Its run succeeded while this one waited\n"+
-				"nothing was written. To deploy the older commit on purpose, run the command again", d.describe(head))
+			return host.Unwritten(host.Refuse("%s. Its run succeeded while this one waited\n"+
+				"To deploy the older commit on purpose, run the command again", d.describe(head)))
 		}
 	}
 	return nil

@@ -27,8 +27,8 @@ type SecretWrite struct {
 	Ref      object.Ref
 	// Live may be nil. Desired has no stringData.
 	Live, Desired map[string]any
-	// TakesRules is set if a rebase rule can keep a live value.
-	TakesRules bool
+	// TakesRules is set if a rebase rule can keep a live value. NeedsFileForRules is set if the command reads no rules.
+	TakesRules, NeedsFileForRules bool
 	// keep gives keys their live values, instead of a warning. It may be nil.
 	keep func(keys []string)
 }
@@ -80,7 +80,10 @@ func (w SecretWrite) listReplacedKeys() []string {
 
 func (w SecretWrite) describeGenerated(release string, keys []string) plan.Finding {
 	advice := "To keep the live value, set it in the chart's values"
-	if w.TakesRules {
+	switch {
+	case w.TakesRules && w.NeedsFileForRules:
+		advice += ". A rebase rule needs the chart as a manifest of a tazuna.yaml, without --chart: " + manual.GeneratedValues
+	case w.TakesRules:
 		advice += ", or add a rebase rule: " + manual.GeneratedValues
 	}
 	return plan.Warning(plan.TypeGeneratedValue, "%s: release %s replaces %s by new random text in every run. %s",
@@ -98,7 +101,7 @@ func (s Set) CheckGeneratedSecrets(ctx context.Context, p *plan.Plan, o *plan.Ob
 		return "", nil
 	}
 	result, _ := s.findResult(o.Manifest)
-	write := SecretWrite{Manifest: o.Manifest, Ref: o.Ref, Live: o.Live, Desired: o.Request.Send, TakesRules: true}
+	write := SecretWrite{Manifest: o.Manifest, Ref: o.Ref, Live: o.Live, Desired: o.Request.Send, TakesRules: true, NeedsFileForRules: !s.HasTazunaFile}
 	reason, findings, err := write.Check(ctx, result.SecretGenerators)
 	p.Findings.Add(findings...)
 	return reason, err

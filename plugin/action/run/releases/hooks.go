@@ -96,7 +96,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 			isUnfinished(rec) ||
 			hasNewHook(rec, r) ||
 			len(s.describeChangedHooks(r)) > 0
-		return ((!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)) || s.isHeld(current, r)
+		return (!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)
 	})
 }
 

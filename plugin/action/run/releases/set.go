@@ -28,6 +28,8 @@ type Set struct {
 	Records map[string]*state.Record
 	// Selected has the manifests of the run.
 	Selected map[string]bool
+	// HasTazunaFile is false if flags name the chart.
+	HasTazunaFile bool
 	// Saved are the releases of a saved plan.
 	Saved []saved.Release
 	// Listed has the last revision of each release that Helm has installed and still lists.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
@@ -101,7 +102,7 @@ func (s takeoverPlanner) planTakeover(
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case errors.Is(err, storage.ErrUnavailable): // only the release tells which live values are secret
-		return nil, fmt.Errorf("%s, but %w\nnothing was written: run the command again", found, err)
+		return nil, host.Unwritten(fmt.Errorf("%s, but %w\nrun the command again", found, err))
 	case err != nil:
 		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
 			"%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",

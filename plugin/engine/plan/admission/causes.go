@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -99,6 +100,8 @@ func (e evidence) affectsAdmission(o *plan.Object) bool {
 	switch {
 	case e.webhooks.Has(o.Ref), e.isParameter(o.Ref), e.affectsValidation(o):
 		return true
+	case apierror.IsEscalation(e.Err): // the message quotes the user and the groups
+		return slices.ContainsFunc(kinds.ListBoundNames(o.Desired.Body), e.isQuoted)
 	case kind == kinds.Namespace:
 		return o.Ref.Name == refused.Namespace && changesField(o, "metadata")
 	case kind == kinds.LimitRange:
@@ -133,6 +136,8 @@ func (e evidence) isNamed(ref object.Ref) bool {
 	kind := strings.ToLower(strings.TrimPrefix(ref.Kind, "Resource"))
 	return strings.Contains(strings.ToLower(strings.ReplaceAll(e.text, " ", "")), kind)
 }
+
+func (e evidence) isQuoted(name string) bool { return strings.Contains(e.text, strconv.Quote(name)) }
 
 func (e evidence) isParameter(ref object.Ref) bool {
 	return ref.GroupKind() == e.parameter.GroupKind() && (e.parameter.Name == "" || e.parameter.Name == ref.Name)

@@ -1,7 +1,7 @@
 // Package admission finds the objects of a run on which a refusal of the API server may depend. A dry run sees the
 // cluster from before the run, so such a refusal says nothing about the later write.
 //
-//	causes.go      a quota, a class, a definition or a policy that the run changes
+//	causes.go      a quota, a class, a definition, a policy or a binding that the run changes
 //	policies.go    the parts of webhooks and admission policies
 //	collisions.go  an exclusive value, such as a host, that another object of the run gives up
 //

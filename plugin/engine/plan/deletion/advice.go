@@ -49,7 +49,8 @@ func (c *check) findForgetCommand(manifest string, ref object.Ref) string {
 // addAdvice returns the reason of a refusal with a further line. Only a missing permission comes before that line.
 func (c *check) addAdvice(o *plan.Object, advice string) string {
 	permission, rest, hasLines := strings.Cut(o.Reason, "\n")
-	if hasLines && o.Remedy == plan.PruneProtected && c.hasUnlistedClaims(o) {
+	namesPermission := o.Remedy == plan.PruneProtected && !prune.IsProtected(o.Ref) && c.hasUnlistedClaims(o)
+	if hasLines && namesPermission {
 		return permission + "\n" + advice + "\n" + rest
 	}
 	return advice + "\n" + o.Reason

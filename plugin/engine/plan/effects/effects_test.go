@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -26,7 +28,7 @@ func isRefused(t *testing.T, value string, found plan.Findings) bool {
 	t.Helper()
 	list, err := failon.Parse(value, failon.ListWords())
 	require.NoError(t, err)
-	return plan.CheckFindings(list, 0, nil, found) != nil
+	return len(obstacle.FindInReport(&report.Plan{FailOn: list, Effects: found})) > 0
 }
 
 func TestHarmlessChangesSendNoRequest(t *testing.T) {

@@ -21,7 +21,7 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 		return nil, nil
 	}
 	actual := newLinkSearch(newClusterView(f, p))
-	intended := newLinkSearch(newClusterView(f, withoutRefusals(p)))
+	intended := newLinkSearch(newClusterView(f, withoutRefusals(p, isRefusedWrite, plan.OpReplace)))
 	actual.onlyPlanned = true
 	intended.onlyPlanned = true
 	// The order of writes already skips a workload whose needs are refused.
@@ -61,22 +61,4 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 
 func isRefusedWrite(o *plan.Object) bool {
 	return o.Op.IsRefusal() && !o.IsRemovedFromFiles() && !o.Ownership.IsInOtherManifest
-}
-
-// withoutRefusals returns a plan in which the refused objects get the content of their files.
-func withoutRefusals(p *plan.Plan) *plan.Plan {
-	intended := *p
-	intended.Objects = slices.Clone(p.Objects)
-	for i, o := range p.Objects {
-		if isRefusedWrite(o) {
-			intended.Objects[i] = &plan.Object{
-				Ref:     o.Ref,
-				Op:      plan.OpReplace,
-				Live:    o.Live,
-				Desired: o.Desired,
-				Request: plan.Request{Send: o.Desired.Body},
-			}
-		}
-	}
-	return &intended
 }

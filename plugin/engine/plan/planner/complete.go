@@ -21,13 +21,16 @@ import (
 //   - planDeletions: a guard of package prune needs the user's permission.
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay. Or
 //     a replaced volume is in use.
-//   - holdBack: a change would break a link, because the other end is refused.
+//   - holdBack: in a rollback, a change would break a link, because the other end is refused.
 //   - limitDeletions: there are more deletions than --max-prune allows.
 //   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the
 //     current holder of an exclusive value stays.
 func complete(ctx context.Context, d *draft) error {
 	if d.planner.Helm != nil {
 		return completeForHelm(ctx, d)
+	}
+	if err := dryRunCreations(ctx, d); err != nil {
+		return err
 	}
 	if err := deferDryRuns(ctx, d); err != nil { // it plans objects again, so no guard may come before it
 		return err

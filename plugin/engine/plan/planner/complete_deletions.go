@@ -72,6 +72,9 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		case kept.Refused:
 			o := newDeletion(d, e)
 			o.SetOp(plan.OpRefuse, kept.Reason)
+			if kept.Filter == (prune.ProtectedKinds{}).Name() {
+				o.Remedy = plan.PruneProtected
+			}
 			d.plan.Objects = append(d.plan.Objects, o)
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
@@ -155,7 +158,7 @@ func describeLeftovers(d *draft) {
 	for i, l := range d.plan.Leftover {
 		if l.Reason == "" {
 			d.plan.Leftover[i].Reason = d.planner.Unpruned.Reason
-			d.plan.Leftover[i].Remedy = d.planner.Unpruned.Remedy
+			d.plan.Leftover[i].HasEmptyFile = d.planner.Unpruned.HasEmptyFile
 		}
 		d.plan.Leftover[i].Destroy = d.planner.Destroys
 	}

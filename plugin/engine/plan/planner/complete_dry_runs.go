@@ -3,18 +3,34 @@ package planner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // A dry run sees the cluster from before the run. If its refusal may depend on other objects of the run, the object
 // is planned again without it, and waits for those objects.
+
+// dryRunCreations asks the server about the new objects of a run that also updates others. A refusal would otherwise
+// leave half a release.
+func dryRunCreations(ctx context.Context, d *draft) error {
+	changesLive := func(s *subject) bool {
+		return s.Live != nil && (s.Op == plan.OpUpdate || s.Op == plan.OpReplace || s.Op == plan.OpError || s.Op.IsRefusal())
+	}
+	if !d.planner.DryRunCreatesWithUpdates || !slices.ContainsFunc(d.subjects, changesLive) {
+		return nil
+	}
+	return cluster.RunUntilError(ctx, d.planner.concurrency(), d.subjects, func(_ int, s *subject) error {
+		return dryRunUnchecked(ctx, s)
+	})
+}
 
 // deferDryRuns lifts the refusals that the run itself may resolve.
 func deferDryRuns(ctx context.Context, d *draft) error {

@@ -30,6 +30,9 @@ func limitDeletions(d *draft) {
 
 // noteBlockedDeletions reports that a run won't reach its deletions, since it refuses a desired object.
 func noteBlockedDeletions(d *draft) {
+	if d.planner.IsWhole { // it reaches none of its writes either
+		return
+	}
 	objects := d.plan.Objects
 	i := slices.IndexFunc(objects, func(o *plan.Object) bool {
 		return o.Op.IsRefusal() && !o.IsRemovedFromFiles() && !o.Strategy.FailureIgnored

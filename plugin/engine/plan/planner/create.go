@@ -61,6 +61,7 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 	case noDryRun != "" || (!s.planner.DryRunCreates && len(faults) == 0):
 		return nil
 	}
+	s.hasTriedCreation = true
 	result, err := dryRunCreate(ctx, s, s.Request.Send)
 	switch {
 	case isInterrupted(err):
@@ -74,12 +75,13 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 	return nil
 }
 
-// dryRunUnchecked asks the server about a new object, if checkNew hasn't done so.
+// dryRunUnchecked asks the server about a new object, unless an earlier step has done so.
 func dryRunUnchecked(ctx context.Context, s *subject) error {
-	isUnchecked := s.Op == plan.OpCreate && !s.planner.DryRunCreates && s.DryRun.Unverified == ""
+	isUnchecked := s.Op == plan.OpCreate && !s.hasTriedCreation && s.DryRun.Unverified == ""
 	if !isUnchecked || whyNoDryRun(s) != "" {
 		return nil
 	}
+	s.hasTriedCreation = true
 	_, err := dryRunCreate(ctx, s, s.Request.Send)
 	if isInterrupted(err) {
 		return err

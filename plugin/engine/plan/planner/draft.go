@@ -95,8 +95,10 @@ type subject struct {
 	// unplanned is the object before its planning. It is only set for a new or refused object.
 	unplanned *plan.Object
 	// refusalErr is the server's refusal of the dry run. current holders have the exclusive values that cause it.
-	refusalErr     error
-	currentHolders []currentHolder
+	refusalErr error
+	// hasTriedCreation is set after the dry run of a new object.
+	hasTriedCreation bool
+	currentHolders   []currentHolder
 	// whyDeferred is set if a dry run says nothing before the run has written other objects.
 	whyDeferred string
 	// comparison is set while an existing object is planned.

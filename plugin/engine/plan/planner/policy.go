@@ -87,6 +87,10 @@ type Policy struct {
 	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
 	// they are only compared with the schema of their kind.
 	DryRunCreates bool
+	// DryRunCreatesWithUpdates is DryRunCreates for a run that also changes existing objects.
+	DryRunCreatesWithUpdates bool
+	// IsWhole is set for a run that writes nothing if a creation or an update is refused.
+	IsWhole bool
 	// CanDropUndeclared is set if the command has --validate.
 	CanDropUndeclared bool
 	// IgnoreSchema skips the schema check.
@@ -115,8 +119,8 @@ type Policy struct {
 // Unpruned describes the left-over objects that no guard keeps.
 type Unpruned struct {
 	Reason string
-	// Remedy is that of plan.Leftover.
-	Remedy string
+	// HasEmptyFile is that of plan.Leftover.
+	HasEmptyFile bool
 }
 
 // ManifestPolicy is the policy of diff, apply and state sync (docs/reference/diff.md).

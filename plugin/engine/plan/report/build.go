@@ -70,6 +70,8 @@ func (b builder) build(p *plan.Plan) *Plan {
 		Server:     p.Context.Server,
 		Objects:    b.objects(p.Objects),
 		Leftover:   p.Leftover,
+		Obstacles:  b.obstacles(p.Obstacles),
+		Operation:  p.Operation,
 	}
 	if p.IsOfHelm {
 		r.AddedRemedy = "kubectl edit"

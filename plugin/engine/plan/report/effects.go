@@ -33,7 +33,6 @@ func (b builder) effects(list []plan.Finding) []plan.Finding {
 		}
 		text := hideShortWords(masker.ScrubAnswer(e.Predicate(), bodies...), masker.With(bodies...))
 		out[i].Message = e.Object.String() + " " + text
-		out[i].Sources = nil
 	}
 	return out
 }

@@ -12,13 +12,37 @@ import (
 // addFindings masks the findings of a plan, and sorts them into the lists of the report.
 func (b builder) addFindings(r *Plan, findings plan.Findings) {
 	r.Effects = b.effects(findings.Effects())
-	remarks := findings.Remarks()
-	for i, f := range remarks {
-		remarks[i].Message = b.masker.Scrub(f.Message)
-		remarks[i].ShortMessage = b.masker.Scrub(f.ShortMessage)
+	for i := range r.Effects {
+		r.Effects[i].Sources = nil
 	}
-	r.SetRemarks(remarks)
-	r.hasOtherDifference = slices.ContainsFunc(remarks, func(f plan.Finding) bool { return f.IsDifference })
+	r.SetRemarks(b.remarks(findings.Remarks()))
+	r.hasOtherDifference = slices.ContainsFunc(r.Remarks, func(f plan.Finding) bool { return f.IsDifference })
+}
+
+func (b builder) remarks(list plan.Findings) plan.Findings {
+	out := slices.Clone(list)
+	for i, f := range out {
+		out[i].Message = b.masker.Scrub(f.Message)
+		out[i].ShortMessage = b.masker.Scrub(f.ShortMessage)
+	}
+	return out
+}
+
+// MaskFindings masks the messages of some findings of a plan. The effects come first.
+func MaskFindings(p *plan.Plan, findings plan.Findings) plan.Findings {
+	if len(findings) == 0 { // most runs need no masker here
+		return nil
+	}
+	b := newBuilder(p, p.Masker())
+	return slices.Concat(b.effects(findings.Effects()), b.remarks(findings.Remarks()))
+}
+
+func (b builder) obstacles(list plan.Obstacles) plan.Obstacles {
+	out := slices.Clone(list)
+	for i, o := range out {
+		out[i].Message = b.masker.Scrub(o.Message)
+	}
+	return out
 }
 
 // SetFailOn sets the values of --fail-on, and marks the findings that they accept.
@@ -31,15 +55,17 @@ func (r *Plan) SetFailOn(values failon.List) {
 // SetRemarks replaces the remarks, and the lists of their messages.
 func (r *Plan) SetRemarks(remarks plan.Findings) {
 	r.Remarks = remarks
-	r.Warnings = remarks.Mistakes().Messages()
+	isWarning := func(f plan.Finding) bool { return f.Severity == plan.SeverityWarning }
+	r.Warnings = append(remarks.Mistakes(), slice.Filter(r.Effects, isWarning)...).Messages()
 	r.Notes = remarks.Notes().Messages()
 }
 
-func (r *Plan) listFindings() plan.Findings { return append(slices.Clip(r.Remarks), r.Effects...) }
+// ListFindings returns the effects and the remarks.
+func (r *Plan) ListFindings() plan.Findings { return slices.Concat(r.Effects, r.Remarks) }
 
 // CountWarnings returns the number of findings that are warnings.
 func (r *Plan) CountWarnings() int {
-	return len(slice.Filter(r.listFindings(), func(f plan.Finding) bool { return f.Weight() == plan.SeverityWarning }))
+	return len(slice.Filter(r.ListFindings(), func(f plan.Finding) bool { return f.Weight() == plan.SeverityWarning }))
 }
 
 // WithoutDetails returns the report for a reader who hasn't asked for explanations.
@@ -99,4 +125,16 @@ func (o *Object) hideServerCounter() {
 	o.Before = fields.Remove(o.Before, at)
 	o.After = fields.Remove(o.After, at)
 	o.Differences = slice.Reject(o.Differences, isServerCounter)
+}
+
+// TitleObstacles returns a sentence about the lasting obstacles, without its full stop.
+func (r *Plan) TitleObstacles() string {
+	stops := r.Obstacles.With(plan.OutcomeStop, plan.OutcomeAsk)
+	switch {
+	case len(stops) == 0:
+		return r.Operation + " will leave some objects as they are"
+	case stops[0].Type == plan.ObstacleFailOn:
+		return "--fail-on will refuse this plan"
+	}
+	return r.Operation + " --yes will refuse this plan"
 }

@@ -27,7 +27,8 @@ type Plan struct {
 	Leftover []plan.Leftover `json:"leftover,omitempty"`
 	// Remarks are the findings that aren't effects.
 	Remarks plan.Findings `json:"remarks,omitempty"`
-	// Warnings has the messages of the remarks about likely mistakes, and Notes has the others. Views don't use them.
+	// Warnings has the messages of the likely mistakes, also among the effects. Notes has those of the other remarks.
+	// Views don't use them.
 	Warnings []string `json:"warnings,omitempty"`
 	Notes    []string `json:"notes,omitempty"`
 	// Hooks are the chart hooks that have changed. The summary doesn't count them.
@@ -38,7 +39,10 @@ type Plan struct {
 	Added []AddedField `json:"added,omitempty"`
 	// Effects are what the plan will do to the running cluster.
 	Effects []plan.Finding `json:"effects,omitempty"`
-	Summary Summary        `json:"summary"`
+	// Obstacles keep a run from applying the whole plan. Operation is that of plan.Plan.
+	Obstacles plan.Obstacles `json:"obstacles,omitempty"`
+	Operation string         `json:"-"`
+	Summary   Summary        `json:"summary"`
 	// IsPast is set for changes that a run has already made.
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.

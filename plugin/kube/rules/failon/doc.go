@@ -1,4 +1,4 @@
-// Package failon defines the values of --fail-on and spec.failOn. It knows no plan. plan.CheckFindings applies a [List]
+// Package failon defines the values of --fail-on and spec.failOn. It knows no plan. Package obstacle applies a [List]
 // to the findings of one.
 //
 // Flow:

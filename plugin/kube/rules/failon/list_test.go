@@ -16,10 +16,10 @@ func parse(t *testing.T, text string) List {
 	return list
 }
 
-func TestOnlyTheFlagAcceptsAnEffectOrAnEdit(t *testing.T) {
+func TestFileTakesTheExceptionsOfTheFlag(t *testing.T) {
 	for value, want := range map[string]struct{ inFlag, inFile bool }{
 		"drift": {true, true}, "-helm-failure": {true, true}, "-hidden-tag": {true, true},
-		"-drift": {true, false}, "-added": {true, false}, "-data": {true, false}, "none": {true, false},
+		"-drift": {true, true}, "-added": {true, true}, "-data": {true, true}, "none": {true, false},
 		"-warning": {}, "-none": {}, "--data": {}, "-": {}, "": {}, "data,": {}, "Data": {},
 	} {
 		_, err := Parse(value, ListWords())

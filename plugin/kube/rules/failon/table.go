@@ -16,15 +16,15 @@ const (
 	None = "none"
 )
 
-// Class tells what a check looks at, and where its exception is allowed.
+// Class tells what a check looks at.
 type Class int
 
 const (
 	// ClassGroup covers other checks. It has no exception.
 	ClassGroup Class = iota
-	// ClassEdit is a change made in the cluster. Only the flag takes its exception.
+	// ClassEdit is a change made in the cluster.
 	ClassEdit
-	// ClassEffect is a type of effect. Only the flag takes its exception, since a file would accept it for ever.
+	// ClassEffect is a type of effect.
 	ClassEffect
 	// ClassWarning is a type of remark that can be a warning.
 	ClassWarning
@@ -115,17 +115,11 @@ func ListFileWords() (words []string) {
 	for _, c := range listChecks() {
 		words = append(words, c.name)
 	}
-	return append(words, listExceptions(ClassWarning, ClassNote)...)
-}
-
-// ListWords returns the values of --fail-on.
-func ListWords() []string {
-	return slices.Concat(ListFileWords(), listExceptions(ClassEdit, ClassEffect), []string{None})
-}
-
-func listExceptions(classes ...Class) (words []string) {
-	for _, name := range ListNames(classes...) {
+	for _, name := range ListNames(ClassWarning, ClassNote, ClassEdit, ClassEffect) {
 		words = append(words, Except(name).String())
 	}
 	return words
 }
+
+// ListWords returns the values of --fail-on.
+func ListWords() []string { return append(ListFileWords(), None) }

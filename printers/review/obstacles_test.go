@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -20,6 +21,7 @@ func TestDocumentsSayWhetherFailOnRefusesThePlan(t *testing.T) {
 			require.NoError(t, err)
 			r := &report.Plan{FailOn: failOn, Effects: []plan.Finding{newEffect(plan.SeverityInfo, "<img>", "restarts")}}
 			r.Effects[0].IsEffect = true
+			r.Obstacles = obstacle.FindInReport(r)
 			var out strings.Builder
 			require.NoError(t, view(r, printers.DefaultOptions(&out)))
 			return out.String()
@@ -36,5 +38,9 @@ func TestDocumentsNameApplyForADefaultStop(t *testing.T) {
 	r.Effects[0].IsEffect = true
 	r.Effects[0].Type = "data"
 	r.FailOn = failon.Default()
-	assert.Equal(t, "apply --yes will refuse this plan.", titleRefusals(r))
+	r.Operation = "apply"
+	r.Obstacles = obstacle.FindInReport(r)
+	var out strings.Builder
+	require.NoError(t, Markdown(r, printers.DefaultOptions(&out)))
+	assert.Contains(t, out.String(), "apply --yes will refuse this plan.")
 }
