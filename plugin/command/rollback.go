@@ -28,8 +28,8 @@ func newRollback(env *cli.Env) *cobra.Command {
 		Use:     "rollback [MANIFEST] [REVISION]",
 		GroupID: groupChange,
 		Short:   "Return manifests to an earlier revision, without their files",
-		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
-that diff like apply. The result is a new revision.
+		Long: `Undoes what the revisions after an earlier one have changed. It shows that diff, asks,
+and writes it like apply. The result is a new revision.
 
 Without REVISION, it returns to the last good revision after a run that failed, was
 interrupted or was undone. If that revision is still live, it does nothing. After a
@@ -39,15 +39,14 @@ needs REVISION.
 Several manifests, such as api,web, are one plan in the order of their dependencies.
 Each returns to its own revision, so they take no REVISION.
 
-Objects that later revisions created are deleted last. Secrets and unfinished Jobs stay.
-If a new object may hold data, all new objects of its manifest stay. --prune deletes
-them too, and --prune=false keeps all.
-
+Edits by hand stay, unless the undone revisions changed the same field. Jobs stay too.
+Objects that later revisions created are deleted. If one may hold data, the new objects
+of its manifest stay. --prune deletes them too, and --prune=false keeps all.
 CustomResourceDefinitions stay at their current version. No hooks run, and data isn't
 restored. If secret values have changed, use --restore-secrets or --keep-current-secrets.
 
-Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused, or a new
-object stays that is no Secret or ConfigMap.`,
+Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused, isn't
+restored, or stays although it may have an effect.`,
 		Example: fmt.Sprintf(`  # return to the last good revision
   %[1]s rollback shop
 

@@ -36,6 +36,8 @@ type bodyEntry struct {
 	Order           int              `json:"order,omitempty"`
 	Awaited         bool             `json:"awaited,omitempty"`
 	JobEnd          readiness.JobEnd `json:"jobEnd,omitempty"`
+	IsLeft          bool             `json:"left,omitempty"`
+	RanBefore       string           `json:"ranBefore,omitempty"`
 	// Environments are all that have the object. Owner is one of them, if several records share the Secret.
 	Environments []string        `json:"environments,omitempty"`
 	Owner        *string         `json:"owner,omitempty"`
@@ -116,6 +118,8 @@ func (b bodyEntry) entry(k Key) Entry {
 		Outlines:        b.Outlines,
 		Awaited:         b.Awaited,
 		JobEnd:          b.JobEnd,
+		IsLeft:          b.IsLeft,
+		RanBefore:       b.RanBefore,
 		environments:    b.Environments,
 		Admitted:        b.Admitted,
 		packed:          b.Body,
@@ -189,6 +193,8 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 		Outlines:        e.Outlines,
 		Awaited:         e.Awaited,
 		JobEnd:          e.JobEnd,
+		IsLeft:          e.IsLeft,
+		RanBefore:       e.RanBefore,
 		Environments:    e.environments,
 		Owner:           e.owner,
 		Admitted:        e.Admitted,

@@ -54,6 +54,10 @@ type Entry struct {
 	// JobEnd is only set for a Job with a TTL. It is empty if no run has waited for the Job. It is optional
 	// in format 5.
 	JobEnd readiness.JobEnd
+	// IsLeft is set for a Job of a revision that a rollback has undone. RanBefore is the content hash of the Job that has
+	// run in the restored revision. Both are optional in format 5.
+	IsLeft    bool
+	RanBefore string
 	// Admitted has the fields that the server stored with another value than was sent. Formats 1 and 2
 	// have none.
 	Admitted []Admitted

@@ -66,7 +66,7 @@ func (m *onCall) playIncident(number int) {
 	claims := m.listNames("persistentvolumeclaims")
 	m.followSteps(tier, output)
 	require.Equal(m.t, claims, m.listNames("persistentvolumeclaims"))
-	for _, u := range slices.Concat(m.listObjects("apps", "deployments"), m.listObjects("apps", "statefulsets")) {
+	for _, u := range slices.Concat(m.listLive(m.t, "apps", "deployments"), m.listLive(m.t, "apps", "statefulsets")) {
 		require.Equal(m.t, fmt.Sprint("app:", want), fields.MapsAt(fields.MapAt(u.Object, "spec", "template", "spec"), "containers")[0]["image"])
 		require.Contains(m.t, m.listNames("configmaps"), fmt.Sprint(u.GetName(), "-", want))
 	}
@@ -116,7 +116,7 @@ func (m *onCall) followSteps(tier, output string) {
 		m.t.Logf("step %d: %s", len(followed)+1, step)
 		identity := step
 		if strings.Contains(step, "delete pod/") { // the Pods of a StatefulSet share a name
-			identity += fmt.Sprint(m.listObjects("apps", "statefulsets")[0].GetGeneration())
+			identity += fmt.Sprint(m.listLive(m.t, "apps", "statefulsets")[0].GetGeneration())
 		}
 		require.NotContains(m.t, followed, identity)
 		require.Less(m.t, len(followed), maxAdvisedSteps)
@@ -162,7 +162,7 @@ func findWritingStep(output string) string {
 }
 
 func (m *onCall) listNames(resource string) (names []string) {
-	for _, u := range m.listObjects("", resource) {
+	for _, u := range m.listLive(m.t, "", resource) {
 		if u.GetDeletionTimestamp() == nil {
 			names = append(names, u.GetName())
 		}

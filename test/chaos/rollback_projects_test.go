@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -223,7 +221,7 @@ func (m *project) checkRecords() {
 
 func (m *project) readSettings() map[string]string {
 	values := map[string]string{}
-	for _, u := range m.listObjects("", "configmaps") {
+	for _, u := range m.listLive(m.t, "", "configmaps") {
 		if value := fields.TextAt(u.Object, "data", "v"); value != "" {
 			values[u.GetName()] = value
 		}
@@ -232,12 +230,5 @@ func (m *project) readSettings() map[string]string {
 }
 
 func (m *project) awaitRemovedJobs() {
-	require.Eventually(m.t, func() bool { return len(m.listObjects("batch", "jobs")) == 0 }, longestRun, 200*time.Millisecond)
-}
-
-func (m *project) listObjects(group, resource string) []unstructured.Unstructured {
-	gvr := schema.GroupVersionResource{Group: group, Version: "v1", Resource: resource}
-	list, err := m.client.Resource(gvr).Namespace(m.id).List(m.t.Context(), metav1.ListOptions{})
-	require.NoError(m.t, err)
-	return list.Items
+	require.Eventually(m.t, func() bool { return len(m.listLive(m.t, "batch", "jobs")) == 0 }, longestRun, 200*time.Millisecond)
 }

@@ -168,3 +168,12 @@ func (w *testbed) callTool(t *testing.T, program string, args ...string) {
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, string(out))
 }
+
+// listLive returns the objects of a resource in the namespace.
+func (w *testbed) listLive(t *testing.T, group, resource string) []unstructured.Unstructured {
+	t.Helper()
+	gvr := schema.GroupVersionResource{Group: group, Version: "v1", Resource: resource}
+	list, err := w.client.Resource(gvr).Namespace(w.id).List(t.Context(), metav1.ListOptions{})
+	require.NoError(t, err)
+	return list.Items
+}

@@ -24,6 +24,7 @@ func (p *ReleasePlan) newDescriber(ctx context.Context, planDigest string, remar
 		it := p.compared.newIntent(m)
 		it.SetCommit(findCommit())
 		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.Revision.Settings.Hooks = charts.DescribeHooks(p.Plan, m.Name)
 		it.Record.PlanDigest = planDigest
 		if it.Record.DefaultNamespace != "" {
 			it.Record.NamespaceOrigin = f.conn.targets[m.Name].NamespaceOrigin

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // undo is the rollback of --atomic. It returns to the start of an apply, under the locks and in the revisions of
@@ -31,11 +32,14 @@ type undo struct {
 	describe  describer
 	// interrupted has the earlier runs that are undone too, by manifest.
 	interrupted map[string]*rollback.Interrupted
+	// hooks has the changes that hooks may make to live ConfigMaps and Secrets, and liveHooks has those objects.
+	hooks     []rollback.HookChange
+	liveHooks map[object.Ref]map[string]any
 }
 
 // prepareUndo must be called before the first write of the apply.
 func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *ReleasePlan, describe describer) *undo {
-	return &undo{
+	u := &undo{
 		writer:      w,
 		tx:          tx,
 		conn:        p.files.conn,
@@ -46,18 +50,20 @@ func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *ReleasePlan
 		describe:    describe,
 		interrupted: findInterrupted(ctx, tx),
 	}
+	u.readHooks(ctx)
+	return u
 }
 
 // rollBack returns the failure of the apply, with the result of its rollback.
 func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	p := u.applied
 	outcome := u.tx.outcome
-	hasWrites := len(outcome.FindWritten())+len(u.interrupted) > 0
+	hasWrites := len(outcome.FindWritten())+len(u.interrupted)+len(u.listHookChanges()) > 0
 	switch {
 	case outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", runErr)
-	case !hasWrites && len(u.charts.ListHookRuns(p.Plan)) > 0:
-		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", runErr)
+	case !hasWrites && len(outcome.Hooks) > 0:
+		return fmt.Errorf("%w\nonly hooks have run, and --atomic can't undo their work: %s", runErr, wording.List(outcome.Hooks, maxRefusals))
 	case !hasWrites:
 		return fmt.Errorf("%w\nno object has changed, so there is nothing to roll back", runErr)
 	}
@@ -101,6 +107,10 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 		Before:      u.before,
 		FromHelm:    map[object.Ref]state.Entry{},
 		Hasher:      p.set.newHasherForUndo(),
+
+		Hooks:         u.tx.outcome.Hooks,
+		HookChanges:   u.listHookChanges(),
+		HookSnapshots: u.liveHooks,
 	}
 	for _, o := range u.tx.outcome.Objects {
 		failed.Undone[o.Ref] = o.IsUndone

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // describeRollback adds the result of a rollback to the failure of the run. The exit code stays that of the failure,
@@ -22,6 +23,10 @@ func describeRollback(runErr, err error, start *rollback.Start) error {
 	isComplete := len(start.Lost) == 0
 	summary := "all changes of the run were rolled back"
 	if start.KeepsChanges() {
+		summary = "the other changes of the run were rolled back"
+	}
+	if actions := start.ListActions(); len(actions) > 0 {
+		runErr = fmt.Errorf("%w\nthese hooks and Jobs have run, and --atomic can't undo their work: %s", runErr, wording.List(actions, maxRefusals))
 		summary = "the other changes of the run were rolled back"
 	}
 	_, isOnlyUnready := errors.AsType[*unreadyError](err)

@@ -26,6 +26,7 @@ type objectPlan struct {
 func (set *manifestSet) preparePlanner(policy planner.Policy) planner.Planner {
 	policy.Rules = set.rules
 	policy.HandsOver = true
+	policy.DeletesGovernorsFirst = true
 	policy.IsPreview = set.conn.store.IsPreview
 	if policy.Prune && policy.ChangeNamespace {
 		set.includeUnclearEntries()

@@ -33,6 +33,8 @@ type restorePlanner struct {
 	rules  *rules.Config
 	hasher mask.Hasher
 	policy planner.Policy
+	// spare is that of the planner. It may be nil.
+	spare planner.Spare
 	// keepers have the secret values that earlier runs have replaced.
 	keepers []*secrethistory.Keeper
 }
@@ -43,7 +45,7 @@ type restorePlan struct {
 	restoration *rollback.Restoration
 	// live has objects that were read with the secret values. It may be nil.
 	live map[object.Ref]*unstructured.Unstructured
-	// readErr is set if secret values have changed, and an object that may depend on them couldn't be read.
+	// readErr is set if a request has failed for an object that decides about secret values or a PVC.
 	readErr error
 }
 
@@ -95,16 +97,30 @@ func (restorer restorePlanner) plan(ctx context.Context, conn *connection) (*res
 	if err != nil {
 		return nil, err
 	}
-	hasLeftObjects := p.restoration.LeaveUnwritable(p.compared.Plan)
-	hasRetainedClaims := p.restoration.RetainClaims(p.compared.Plan)
-	if hasLeftObjects || hasRetainedClaims {
+	if p.adjust(ctx) {
 		p.compared, err = restorer.compare(ctx, set, p)
 		if err != nil {
 			return nil, err
 		}
 	}
+	p.restoration.MarkJobs(p.compared.Plan)
 	p.compared.completePlan()
 	return p, nil
+}
+
+// adjust changes the desired objects where a first plan shows harm. It reports whether they need another plan.
+func (p *restorePlan) adjust(ctx context.Context) bool {
+	first := p.compared.Plan
+	read := func(ref object.Ref) rollback.Live {
+		body, err := p.compared.result.Pods.Get(ctx, ref)
+		if p.readErr == nil {
+			p.readErr = findFailedRead(map[object.Ref]rollback.Live{ref: {Err: err}})
+		}
+		return rollback.Live{Body: body, Err: err}
+	}
+	r := p.restoration
+	changes := []bool{r.KeepPasswords(first, read), r.RetainClaims(first), r.StopWritersFirst(first, read), r.LeaveUnwritable(first)}
+	return slices.Contains(changes, true)
 }
 
 // restoreObjects finds the desired objects. If secret values have changed since the destination, that takes further reads.
@@ -114,6 +130,7 @@ func (restorer restorePlanner) restoreObjects(ctx context.Context, set *manifest
 	if err != nil {
 		return nil, err
 	}
+	destination.Jobs.Unstarted = findUnstarted(ctx, set.conn.client, destination.ListPendingJobs(live)...)
 	restoration := destination.Restore(live)
 	namespaces := sets.New[string]()
 	for _, ref := range restoration.ListOtherValues() {
@@ -145,15 +162,18 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 		in.Kept = r.Kept
 		in.Refused = maps.Clone(r.Refused)
 		in.Hidden = hidden
-		in.JobEnds = r.JobEnds
+		in.RestoredHooks = r.Hooks
+		in.KeepsEdits = !restorer.destination.IsCurrent
 		set.addInput(in, nil)
 	}
 	policy := restorer.policy
 	policy.Refresh = true
 	policy.Restores = true
+	policy.Prune = policy.Prune || r.DeletesJobs()
 	policy.Replaceable = restorer.destination.ListReplaceable()
 	settings := set.preparePlanner(policy)
 	settings.Live = p.live
+	settings.Spare = restorer.spare
 	settings.CheckNeededSecrets = r.CheckNeededSecrets(func(ref object.Ref) rollback.Live {
 		return set.conn.readSecret(ctx, ref)
 	})
@@ -163,7 +183,10 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 // findRemaining compares the objects of an applied plan with the cluster again. It returns those that still differ.
 func (compared *objectPlan) findRemaining(ctx context.Context, held locks) ([]rollback.IrreversibleChange, error) {
 	inputs := slices.Clone(compared.set.manifests)
+	keepsEdits := false
 	for i, in := range inputs {
+		keepsEdits = in.KeepsEdits
+		inputs[i].KeepsEdits = false
 		if session, isHeld := held[in.Manifest]; isHeld {
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
@@ -172,7 +195,7 @@ func (compared *objectPlan) findRemaining(ctx context.Context, held locks) ([]ro
 	if err != nil {
 		return nil, fmt.Errorf("compare the objects with the cluster again: %w", err)
 	}
-	return rollback.ListRemaining(compared.Plan, again.Plan), nil
+	return rollback.ListRemaining(compared.Plan, again.Plan, keepsEdits), nil
 }
 
 // findFailedRead returns an error if the request for a built-in object has failed. Without that object, a caBundle or

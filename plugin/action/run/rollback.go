@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -67,6 +68,7 @@ func PlanRollback(ctx context.Context, loader *input.Loader, o Options, own Roll
 	case len(names) > 1 && own.To > 0:
 		return nil, errors.New("each manifest numbers its own revisions: omit the revision, or name one manifest")
 	}
+	o.Plan.FailOn = failon.Dangers().Then(o.Plan.FailOn)
 	o.Apply.IgnoreUnchanged = own.DeletesNew || o.Plan.Prune // a new object, such as a NetworkPolicy, may keep them unready
 	return Rollback{loader: loader, options: o, own: own, file: file, manifests: names}.start(ctx)
 }
@@ -128,7 +130,7 @@ func (r *Rollback) plan(ctx context.Context) error {
 
 	r.pendingRun = newPendingRun(p.compared, r.options, "Roll back to "+p.describeDestination())
 	r.queueBehindRuns()
-	r.endErr = r.refuseNewObjects()
+	r.endErr = r.refuseIncomplete()
 	if err := p.restoration.Check(p.compared.Plan, r.own.KeepSecrets); err != nil {
 		r.facts.Known = plan.Obstacles{{Type: plan.ObstacleRestoration, Message: err.Error()}}
 	}

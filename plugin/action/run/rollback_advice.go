@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -30,7 +31,11 @@ func (r *Rollback) suggestRetry() (commands, notes []string) {
 	if slices.ContainsFunc(p.compared.Plan.Objects, isBlockedWithoutImmutable) {
 		return nil, nil
 	}
-	retry := rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()}
+	flags, isUseful := r.findRetryFlags()
+	if !isUseful {
+		return nil, nil
+	}
+	retry := rollback.Command{Manifests: r.manifests, Flags: flags}
 	if slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Remedy == plan.RemoveAdded }) {
 		notes = append(notes, p.compared.describeAdded())
 	}
@@ -58,14 +63,12 @@ func isBlockedWithoutImmutable(o *plan.Object) bool {
 	return o.Remedy == plan.Recreate && !slices.ContainsFunc(o.Differences, isImmutable)
 }
 
-// findRetryFlags returns the flags with which a refused rollback gets as far as it can.
-func (r *Rollback) findRetryFlags() []string {
-	p := r.current
+// listGivenFlags returns the flags that a retry repeats, and those that the secret values need.
+func (r *Rollback) listGivenFlags(secrets rollback.SecretAdvice) map[string]bool {
 	user := r.options.Plan
-	secrets := p.restoration.AdviseOnSecrets(p.compared.Plan)
-	isRefused := func(ref object.Ref) bool { return p.restoration.Refused[ref] != "" }
+	isRefused := func(ref object.Ref) bool { return r.current.restoration.Refused[ref] != "" }
 	staysWithCurrent := r.own.KeepSecrets && !slices.ContainsFunc(secrets.Restorable, isRefused) // the earlier values may be revoked
-	flags := map[string]bool{
+	return map[string]bool{
 		"--interrupt":               r.own.Interrupts,
 		string(plan.Adopt):          user.AdoptApplied,
 		"--prune":                   user.Prune,
@@ -76,12 +79,15 @@ func (r *Rollback) findRetryFlags() []string {
 		"--restore-secrets":         r.own.RestoreSecrets || (len(secrets.Restorable) > 0 && !staysWithCurrent),
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
+}
+
+// addRemedies adds the flags that lift refusals. It returns the objects that a retry can restore, and those that it can't.
+func (r *Rollback) addRemedies(flags map[string]bool, secrets rollback.SecretAdvice) (wanted []string, impossible []object.Ref) {
 	// The other remedies lose data.
 	advisable := []plan.Remedy{plan.ForceConflicts, plan.Recreate, plan.RemoveAdded, plan.Adopt, plan.Prune}
-	var wanted, impossible []string
-	for _, o := range p.compared.Plan.Objects {
-		name := o.Ref.Kind + "/" + o.Ref.Name
-		if !o.IsRemovedFromFiles() { // a held-back deletion turns --prune off, since the filter below only omits desired objects
+	for _, o := range r.Plan().Objects {
+		ref := o.Ref
+		if !o.IsRemovedFromFiles() { // a held-back deletion turns --prune off, since a filter only omits desired objects
 			o = o.FindObstacle()
 		}
 		switch {
@@ -89,17 +95,34 @@ func (r *Rollback) findRetryFlags() []string {
 			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Plan.MaxPrune == prune.Limit{}
 		case slices.Contains(advisable, o.Remedy):
 			flags[string(o.Remedy)] = true
+		case o.Ownership.HasRival && r.current.added != nil && r.current.added.SparesWorkload():
+			flags["--prune"] = true // it deletes the rival first, and keeps its PVCs
 		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:
-			impossible = append(impossible, name)
+			impossible = append(impossible, ref)
 			continue
 		}
-		wanted = append(wanted, name)
+		wanted = append(wanted, ref.Kind+"/"+ref.Name)
 	}
-	if flags["--prune"] { // a remedy needs it
-		flags["--prune=false"] = false
+	return wanted, impossible
+}
+
+// findRetryFlags returns the flags with which a refused rollback gets as far as it can. isUseful is false if these would
+// kill a Job, or can't lift what stops the rollback.
+func (r *Rollback) findRetryFlags() (arguments []string, isUseful bool) {
+	p := r.current
+	secrets := p.restoration.AdviseOnSecrets(r.Plan())
+	flags := r.listGivenFlags(secrets)
+	wanted, impossible := r.addRemedies(flags, secrets)
+	killsJob := flags["--prune"] && len(p.restoration.ListRunningJobs()) > 0
+	if killsJob || r.Plan().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleWarning) {
+		return nil, false
 	}
-	var arguments []string
+	if slices.ContainsFunc(impossible, kinds.IsWorkload) { // a newer workload may be the only one that serves
+		flags["--prune"] = false
+		flags["--prune=false"] = flags["--prune=false"] || r.hasNewWorkload()
+	}
+	flags["--prune=false"] = flags["--prune=false"] && !flags["--prune"] // a remedy needs it
 	if len(p.steps) == 1 {
 		arguments = []string{"--to", strconv.Itoa(p.steps[0].To.Number)}
 	}
@@ -108,14 +131,24 @@ func (r *Rollback) findRetryFlags() []string {
 			arguments = append(arguments, flag)
 		}
 	}
-	switch {
-	case len(p.compared.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
-		arguments = append(arguments, "--diff-filter", formatFilter(selectingFilter, wanted))
-	case len(impossible) > 0:
-		filter := formatFilter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible)
-		arguments = append(arguments, "--diff-filter", filter)
+	var omitted []string
+	for _, ref := range impossible {
+		omitted = append(omitted, ref.Kind+"/"+ref.Name)
 	}
-	return arguments
+	switch {
+	case len(r.Plan().Omitted) > 0 && len(wanted) > 0: // the user's selection stays
+		arguments = append(arguments, "--diff-filter", formatFilter(selectingFilter, wanted))
+	case len(omitted) > 0:
+		arguments = append(arguments, "--diff-filter", formatFilter(`{"not":{"newResource":{"kindNames":%s}}}`, omitted))
+	}
+	return arguments, true
+}
+
+// hasNewWorkload reports whether a later revision has added a workload that still exists.
+func (r *Rollback) hasNewWorkload() bool {
+	return slices.ContainsFunc(slices.Concat(r.Plan().Objects, r.Plan().Lingering), func(o *plan.Object) bool {
+		return o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref)
+	})
 }
 
 // selectingFilter is the format of a --diff-filter that selects objects by their kinds and names.

@@ -66,6 +66,11 @@ func (c *choice) advance(set *manifestSet) (isFound bool, err error) {
 		destination.HashKey = set.hasher.Key
 		destination.RestoresSecrets = c.own.RestoreSecrets
 		destination.DeletesClaims = c.policy.PruneProtected
+		destination.Jobs = rollback.JobChoices{
+			IsSelected:     selectsJobs(c.policy.Only),
+			DeletesLater:   c.policy.Prune,
+			KeepsUnstarted: !c.policy.Prune && !c.own.DeletesNew,
+		}
 		if c.onlyNamespace != "" {
 			destination.Covers = rollback.InNamespace(c.onlyNamespace)
 			if !destination.HasCoveredObjects() {

@@ -2,6 +2,8 @@ package run
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,42 +16,58 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// planWithDeletions plans a rollback that deletes new objects without --prune. Each further plan spares more of them,
-// since an object that stays may need others.
-func (restorer restorePlanner) planWithDeletions(ctx context.Context, conn *connection, added *rollback.NewObjects) (*restorePlan, error) {
-	restorer.policy.Spared = added.Spared
-	for {
-		restorer.policy.Prune = added.HasDeletions()
-		p, err := restorer.plan(ctx, conn)
-		if err != nil {
-			return nil, err
-		}
-		if !added.SpareBlocked(p.compared.Plan, p.compared.findForbiddenDeletions(ctx)) {
-			return p, nil
-		}
-	}
-}
-
-// findForbiddenDeletions returns the planned deletions that the user may not send. If the server doesn't say, findMissingRights
+// findForbiddenDeletions returns the deletions that the user may not send. If the server doesn't say, findMissingRights
 // reports that.
-func (compared *objectPlan) findForbiddenDeletions(ctx context.Context) sets.Set[object.Ref] {
-	deletions := slice.Filter(compared.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpDelete })
+func (conn *connection) findForbiddenDeletions(ctx context.Context, deletions []*plan.Object) sets.Set[object.Ref] {
 	forbidden := sets.New[object.Ref]()
-	missing, err := compared.conn.lookup.FindMissingRights(ctx, objectRights(deletions))
+	missing, err := conn.lookup.FindMissingRights(ctx, objectRights(deletions))
 	if err != nil || len(missing) == 0 {
 		return forbidden
 	}
 	for _, o := range deletions { // the first answer only names one object of a kind
-		missing, err = compared.conn.lookup.FindMissingRights(ctx, []cluster.Permission{newRight("delete", o)})
+		missing, err = conn.lookup.FindMissingRights(ctx, []cluster.Permission{newRight("delete", o)})
 		if err == nil && len(missing) > 0 {
 			forbidden.Insert(o.Ref)
 		}
 	}
 	return forbidden
+}
+
+// refuseIncomplete returns the refusal with which a rollback ends after its writes, or nil.
+func (r *Rollback) refuseIncomplete() error {
+	restoration := r.current.restoration
+	var all []error
+	if refs := restoration.ListUnrestored(); len(refs) > 0 && len(r.Plan().Omitted) == 0 {
+		all = append(all, fmt.Errorf("these objects don't return to %s: %s", r.current.describeDestination(), wording.List(refs, maxRefusals)))
+	}
+	if running := restoration.ListRunningJobs(); len(running) > 0 && (r.own.DeletesNew || r.options.Plan.Prune) {
+		all = append(all, fmt.Errorf("these Jobs of later revisions still run: %s", wording.List(running, maxRefusals)))
+	}
+	if err := errors.Join(append(all, r.refuseNewObjects())...); err != nil {
+		return host.Refuse("%w", err)
+	}
+	return nil
+}
+
+// explainNoPrune returns why no printed command may have --prune, or "".
+func (r *Rollback) explainNoPrune() string {
+	isLeftOut := func(o *plan.Object) bool {
+		return !o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref) && o.Op != plan.OpNone
+	}
+	isRefused := func(o *plan.Object) bool {
+		return !o.IsRemovedFromFiles() && o.Remedy == "" && !o.Ownership.HasRival && (o.Op.IsRefusal() || o.Op == plan.OpError)
+	}
+	switch {
+	case len(r.current.restoration.ListRunningJobs()) > 0:
+		return "Roll back again after the Jobs have finished"
+	case slices.ContainsFunc(r.Plan().Omitted, isLeftOut), slices.ContainsFunc(r.Plan().Objects, isRefused):
+		return "They may still be needed, since other objects aren't restored"
+	}
+	return ""
 }
 
 // refuseNewObjects returns the refusal with which a rollback ends if objects of later revisions stay, or nil.
@@ -82,11 +100,14 @@ func (r *Rollback) refuseNewObjects() error {
 	if len(staying) == 0 {
 		return nil
 	}
+	if why := r.explainNoPrune(); why != "" {
+		return fmt.Errorf("objects of later revisions stay: %s\n%s", wording.List(staying, maxRefusals), why)
+	}
 	advice := "The next command deletes them, and may delete new Secrets too. To keep them, use --prune=false"
 	if slices.ContainsFunc(staying, prune.IsProtected) {
 		advice += ". PVCs, volumes and Namespaces also need --prune-protected, and CRDs always stay"
 	}
 	lines := r.conn.targets.newFormatter(r.options.Plan.FieldManager).Format(commands...)
-	return host.Refuse("objects of later revisions stay: %s\n%s\nNext: %s",
+	return fmt.Errorf("objects of later revisions stay: %s\n%s\nNext: %s",
 		wording.List(staying, maxRefusals), advice, strings.Join(lines, "\nNext: "))
 }

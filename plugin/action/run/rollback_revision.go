@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -156,13 +157,16 @@ func planSteps(
 	}
 
 	p := &revisionPlan{steps: steps, destinations: destinations}
-	var err error
 	if own.DeletesNew {
 		p.added = rollback.FindNewObjects(steps, destinations)
-		p.restorePlan, err = restorer.planWithDeletions(ctx, set.conn, p.added)
-	} else {
-		p.restorePlan, err = restorer.plan(ctx, set.conn)
+		restorer.policy.Prune = p.added.HasDeletions()
+		restorer.policy.Spared = p.added.Spared
+		restorer.spare = func(ctx context.Context, deletions []*plan.Object) map[object.Ref]string {
+			return p.added.Spare(deletions, set.conn.findForbiddenDeletions(ctx, deletions))
+		}
 	}
+	var err error
+	p.restorePlan, err = restorer.plan(ctx, set.conn)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host/trace"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -111,7 +110,7 @@ func (w *writer) newExecutor(tx *transaction, compared *objectPlan) *apply.Execu
 		Holders:     compared.set.listOutsideHolders,
 		Hasher:      compared.set.hasher,
 		Masker:      new(compared.set.masker(w.options.ShowSecrets)),
-		FindUsers:   deletion.Recheck(compared.conn.client, compared.Plan, compared.result.Planner.Policy.Policy, compared.conn.loader.Clock.Now),
+		FindUsers:   compared.newDeletionCheck(),
 		Metadata:    state.Metadata{GitCommitHash: tx.commit},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -23,8 +24,10 @@ type attempt struct {
 	planned *plan.Object
 	step    step
 	tries   int // number of attempts, this one included
-	session Session
-	guards  *guards
+	// mayBeWritten is set if the answer to an earlier write was lost.
+	mayBeWritten bool
+	session      Session
+	guards       *guards
 	// work is the context for reads. requests is the context for writes.
 	work, requests context.Context
 }
@@ -57,6 +60,8 @@ type attemptReport struct {
 	kept    *prune.Kept
 	entry   *state.Entry // for the record
 	notes   []string
+	// mayBeWritten is set if the answer to a write was lost.
+	mayBeWritten bool
 	// warnings are problems that don't stop the object.
 	warnings []string
 }
@@ -72,14 +77,15 @@ func (r *run) startAttempt(n *node) {
 	}
 	r.inflight++
 	a := attempt{
-		run:      r,
-		planned:  n.planned,
-		step:     n.step,
-		tries:    n.tries,
-		session:  r.exec.Sessions[n.planned.Manifest],
-		guards:   n.guards,
-		work:     r.work,
-		requests: r.requests,
+		run:          r,
+		planned:      n.planned,
+		step:         n.step,
+		tries:        n.tries,
+		mayBeWritten: n.mayBeWritten,
+		session:      r.exec.Sessions[n.planned.Manifest],
+		guards:       n.guards,
+		work:         r.work,
+		requests:     r.requests,
 	}
 	go func() {
 		rep := a.perform()
@@ -122,6 +128,9 @@ func (r *run) handleReport(n *node, rep attemptReport) {
 	n.notes = append(n.notes, rep.notes...)
 	for _, w := range rep.warnings {
 		r.warn(n, w)
+	}
+	if rep.done != doneWritten && (rep.mayBeWritten || cluster.MayBeWritten(rep.err)) {
+		r.recordLostAnswer(n)
 	}
 	switch rep.done {
 	case doneWritten:

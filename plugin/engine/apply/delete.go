@@ -256,7 +256,6 @@ func (r *run) handleDeleted(n *node) {
 	if n.exchange == nil { // a current holder stays in the record while it may be restored
 		r.removeEntry(n)
 	}
-	r.recordFinishedJob(n)
 	r.setOutcome(n, OutcomeDeleted, explanation{})
 }
 

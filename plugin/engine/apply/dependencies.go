@@ -144,8 +144,8 @@ func (r *run) startNode(n *node) {
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
 		switch {
-		case n.planned.Past.Finished: // like a replacement, it doesn't wait for the other objects
-			r.startDeletion(n, &guards{})
+		case n.planned.Handover.GoesFirst():
+			r.startEarlyDeletion(n)
 		case n.planned.Handover.StopsFirst():
 			r.startDeletion(n, r.buildGuards(r.findFailure()))
 		default:

@@ -44,6 +44,9 @@
 //   - The current holder of an exclusive value is written or deleted directly before its next holder, or when the
 //     next holder reports the collision. If the next holder fails, [Executor.Restore] returns the current holder,
 //     also while the run stops. The current holder stays in its record until then (exchange.go).
+//   - A governor, such as a quota, is deleted before the objects that it governs are written. If the run fails,
+//     [Executor.Restore] creates it again (governors.go).
+//   - A write whose answer was lost counts as written.
 //   - A run that can't go on names the steps that it holds back (stall.go).
 //   - No other write starts before the write-ahead was saved, after the context has ended, or while the
 //     lock of the manifest may be lost.

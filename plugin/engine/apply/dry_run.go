@@ -18,7 +18,7 @@ import (
 
 // sendDryRun sends the write of an object as a dry run, without preconditions.
 func (r *run) sendDryRun(ctx context.Context, o *plan.Object) error {
-	isApplied := o.Op.Writes() && o.Op != plan.OpReplace && o.MappingKnown && !o.Mapping.SupportsOnlyPut()
+	isApplied := o.Op.Writes() && o.Op != plan.OpReplace && o.MappingKnown && !o.Mapping.SupportsOnlyPut() && !o.Request.HasRepeats
 	if !isApplied {
 		return nil
 	}

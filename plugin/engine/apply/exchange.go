@@ -92,11 +92,7 @@ func (r *run) checkExchange(x *exchange) {
 		r.startRestoration(written, x.members[failed].name()+" "+describeOutcome(x.members[failed]))
 		return
 	}
-	for _, n := range written {
-		if n.outcome == OutcomeDeleted {
-			r.removeEntry(n)
-		}
-	}
+	r.removeDeleted(written)
 }
 
 // hasOpenWrite reports whether the write or the deletion of an object has yet to end.

@@ -3,10 +3,12 @@ package apply
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Gate is a step that runs between objects, such as a hook. It belongs to the group with the same
@@ -62,6 +64,10 @@ func (r *run) relay(n *node, e Event) {
 	default:
 		n.gated = nil
 		n.isGateStuck = n.isGateStuck || e.Stuck
+	}
+	ref := object.Ref{Group: e.Group, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name}
+	if e.Type == EventApplied && !slices.Contains(r.hooks, ref) {
+		r.hooks = append(r.hooks, ref)
 	}
 	r.send(e)
 }

@@ -36,7 +36,7 @@ func (r *run) recordFinishedJob(n *node) {
 		return
 	}
 	old, _ := cmp.Or(r.records[o.Manifest], &state.Record{}).Find(o.Ref)
-	if o.Op == plan.OpDelete || old.Awaited || old.ContentHash != o.ContentHash {
+	if old.Awaited || old.ContentHash != o.ContentHash {
 		r.setEntry(n, r.newEntry(o, nil))
 	}
 }

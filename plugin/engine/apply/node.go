@@ -87,7 +87,9 @@ type node struct {
 	outcome Outcome
 	ready   bool
 	written bool
-	unready bool // the object failed during the wait
+	// mayBeWritten is set if the answer to a write was lost.
+	mayBeWritten bool
+	unready      bool // the object failed during the wait
 	// These are facts from the waiter's reports.
 	isStuck, isUnconfirmed, lacksAddress, isUndone, isReopened, isSuspended bool
 	trouble                                                                 trouble

@@ -31,7 +31,7 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 		}
 	}
 	for _, other := range r.plan.Objects {
-		if other.IsRemovedFromFiles() && !other.Handover.StopsFirst() {
+		if other.IsRemovedFromFiles() && !other.Handover.StopsFirst() && !other.Handover.GoesFirst() {
 			add(other.Ref, other.Live)
 		}
 	}

@@ -108,6 +108,7 @@ func (r *run) result(others ...ObjectResult) Result {
 		Elapsed:     r.clock.Since(r.start),
 		Objects:     make([]ObjectResult, 0, r.total),
 		Gates:       r.failedGates,
+		Hooks:       r.hooks,
 		Held:        r.explainFailures(),
 	}
 	for _, n := range r.nodes {
@@ -121,7 +122,7 @@ func (r *run) result(others ...ObjectResult) Result {
 			Op:          o.Op,
 			Outcome:     n.outcome,
 			Ready:       n.ready,
-			Written:     n.written,
+			Written:     n.written || n.mayBeWritten,
 			Unready:     n.unready,
 			HasLog:      n.explanation.hasLog,
 			Reason:      n.explanation.reason,

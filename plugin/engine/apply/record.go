@@ -69,6 +69,9 @@ func (r *run) writeAhead(ctx context.Context) error {
 					session.Removed(key)
 				}
 			}
+			for _, e := range m.LeftJobs {
+				session.Applied(e)
+			}
 		}
 	}
 	return nil
@@ -97,7 +100,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 	}
 	keys := map[string][]state.Key{}
 	for _, o := range r.plan.Objects {
-		writes := o.Op.Writes() && o.Op != plan.OpDelete
+		writes := o.Op.Writes() && o.Op != plan.OpDelete && !o.Hook.IsRestored
 		if writes || o.Ownership.IsNewToRecord || (o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref]) {
 			keys[o.Manifest] = append(keys[o.Manifest], o.Key)
 		}
@@ -159,7 +162,9 @@ func (r *run) prepareSaves(hasRunFailed bool) (pending []pendingSave) {
 
 // hasChanged reports whether the run has done any of its work on a manifest.
 func (r *run) hasChanged(m plan.Manifest) bool {
-	isWritten := func(n *node) bool { return n.written && n.planned != nil && n.planned.Manifest == m.Name }
+	isWritten := func(n *node) bool {
+		return (n.written || n.mayBeWritten) && n.planned != nil && n.planned.Manifest == m.Name
+	}
 	return len(m.Gone) > 0 || r.hasSucceeded(m.Name) || slices.ContainsFunc(r.nodes, isWritten)
 }
 
@@ -230,7 +235,7 @@ func (r *run) hasSucceeded(manifest string) bool {
 // setEntry sets an entry for the next save.
 func (r *run) setEntry(n *node, e *state.Entry) {
 	s := r.exec.Sessions[n.planned.Manifest]
-	if s != nil && e != nil {
+	if s != nil && e != nil && !n.planned.Hook.IsRestored {
 		e.Order = n.position
 		n.entry = e
 		s.Applied(*e)
@@ -240,8 +245,24 @@ func (r *run) setEntry(n *node, e *state.Entry) {
 // removeEntry drops the entry of a deleted object with the next save.
 func (r *run) removeEntry(n *node) {
 	s := r.exec.Sessions[n.planned.Manifest]
-	if s != nil {
-		s.Removed(n.planned.Key)
+	if s == nil {
+		return
+	}
+	s.Removed(n.planned.Key)
+	if earlier := n.planned.Past.Earlier; earlier != nil {
+		s.Applied(*earlier)
+	}
+}
+
+// recordLostAnswer counts an update as written, although the server may not have performed it. The next plan finds out.
+func (r *run) recordLostAnswer(n *node) {
+	n.mayBeWritten = true
+	if n.planned.Op != plan.OpUpdate {
+		return
+	}
+	if e := r.newEntry(n.planned, n.planned.Live); e != nil {
+		e.InputKey = ""
+		r.setEntry(n, e)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
@@ -68,6 +69,9 @@ func (a attempt) replan(rep *attemptReport, conflictErr error) bool {
 func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 	before := rep.planned
 	switch {
+	case next.Op == plan.OpNone && next.Live != nil && (a.mayBeWritten || rep.mayBeWritten):
+		*rep = a.finishWrite(*rep, &unstructured.Unstructured{Object: next.Live})
+		return true
 	case next.Op == plan.OpNone:
 		rep.planned = next
 		rep.done = doneUnchanged

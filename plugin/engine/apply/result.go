@@ -32,7 +32,7 @@ type ObjectResult struct {
 	Outcome Outcome `json:"outcome"`
 	// Ready is set if the object was seen ready.
 	Ready bool `json:"ready,omitempty"`
-	// Written is set if the run changed the cluster, even if the object failed afterwards.
+	// Written is set if the run changed the cluster, even if the object failed afterwards. A lost answer counts.
 	Written bool `json:"written,omitempty"`
 	// Unready is set if the object was written, or unchanged, and then didn't become ready.
 	Unready bool `json:"unready,omitempty"`
@@ -95,6 +95,8 @@ type Result struct {
 	Verdict RunVerdict     `json:"verdict"`
 	// Gates are the failed gates.
 	Gates []GateError `json:"-"`
+	// Hooks are the objects that gates have written.
+	Hooks []object.Ref `json:"-"`
 	// Interrupted is set if the context ended the run. Left names the objects that it didn't
 	// reach.
 	Interrupted bool         `json:"interrupted,omitempty"`

@@ -40,6 +40,8 @@ type run struct {
 	waiter       waiter
 	newWaiter    func(*run) waiter
 	confirmation confirmation
+	// governors has the objects that were deleted first. Only the end of the run decides about them.
+	governors *exchange
 	// reloads has the workloads that the write of an object may restart.
 	reloads map[object.Ref][]*node
 	// lastGuards are those of the deletions that come after all writes.
@@ -51,6 +53,8 @@ type run struct {
 	uids        map[types.UID]object.Ref
 	warnings    []string
 	failedGates []GateError
+	// hooks are the objects that gates have written.
+	hooks []object.Ref
 	// skippedGates are the names of the gates that never started.
 	skippedGates []string
 	interrupted  bool
@@ -92,6 +96,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 		namespaces:  map[string]bool{},
 		records:     map[string]*state.Record{},
 		advised:     map[string]bool{},
+		governors:   &exchange{isDecided: true},
 		shared:      map[string][]plan.Shared{},
 	}
 	if r.clock == nil {
@@ -160,6 +165,8 @@ func (r *run) execute(ctx context.Context) {
 	r.openRoots()
 	r.handlePending(ctx)
 	r.startConfirmation()
+	r.handlePending(ctx)
+	r.endGovernors()
 	r.handlePending(ctx)
 }
 

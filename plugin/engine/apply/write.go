@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 )
@@ -34,6 +35,7 @@ func (a attempt) write() attemptReport {
 		if err == nil {
 			return a.finishWrite(rep, answer)
 		}
+		rep.mayBeWritten = rep.mayBeWritten || cluster.MayBeWritten(err)
 		if !a.isOutdated(rep.planned, err) {
 			return a.reportFailure(rep, err)
 		}
@@ -74,6 +76,9 @@ func (a attempt) sendApply(o *plan.Object) (*unstructured.Unstructured, error) {
 		Force:      o.Request.Force && !creates,
 		Manager:    a.exec.Policy.FieldManager,
 		Validation: a.exec.Policy.Validation,
+	}
+	if creates && o.Request.HasRepeats {
+		return a.exec.Client.Create(a.requests, o.Mapping, body, cluster.WriteOptions{Manager: takeover.PatchManager})
 	}
 	if creates {
 		return a.create(o, options)

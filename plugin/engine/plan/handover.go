@@ -34,6 +34,10 @@ type Handover struct {
 	// Loss says why the object is no current holder, such as "its deletion would also delete Secret shop/tls". It may be
 	// empty.
 	Loss string
+	// Governed is set for an object that is deleted before these are written, such as a quota. With ReturnsOnFailure, it
+	// is created again if the run fails.
+	Governed         []*Object
+	ReturnsOnFailure bool
 	// OtherWriters are the workloads that write to a volume of this new workload, and that the run doesn't stop first.
 	OtherWriters []Writer
 }
@@ -105,3 +109,6 @@ func (h Handover) AwaitsPodsOf(service object.Ref) bool {
 func (h Handover) HasClaimant(ref object.Ref) bool {
 	return slices.ContainsFunc(h.Claimants, func(o *Object) bool { return o.Ref == ref })
 }
+
+// GoesFirst reports whether an object is deleted before those that it governs are written.
+func (h Handover) GoesFirst() bool { return len(h.Governed) > 0 }

@@ -18,10 +18,12 @@ func (o *Object) IsUnfinishedJob() bool {
 	return o.Past.Finished && o.Past.Awaited && o.Past.JobEnd == readiness.JobUnseen
 }
 
-// JudgeRemovedJob returns the end of the Job of an entry, if its TTL has removed it. Otherwise the result is empty.
+// JudgeRemovedJob returns the end of the Job of an entry, if it has ended and was removed. Otherwise the result is empty.
 // applied is the content of the entry, and live is nil for a missing object.
 func JudgeRemovedJob(e state.Entry, applied map[string]any, live *unstructured.Unstructured) readiness.JobEnd {
 	switch {
+	case live == nil && e.RanBefore != "" && e.RanBefore == e.ContentHash:
+		return readiness.JobCompleted
 	case e.ContentHash == "" || !readiness.HasTTL(applied):
 		return ""
 	case live != nil && live.GetDeletionTimestamp() != nil:

@@ -117,6 +117,8 @@ type Diff struct {
 	Requested map[string]any
 	// LeftToCluster has the paths that the cluster decides, even if the files have the same value.
 	LeftToCluster []fieldpath.Path
+	// KeptEdits has the paths of the changes by others that a rollback keeps.
+	KeptEdits []fieldpath.Path
 	// Explanation is nil unless the planner was asked for it and compared the object.
 	Explanation *Explanation
 }

@@ -10,14 +10,17 @@ import (
 type Past struct {
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool
-	// Finished is set for a Job with a TTL that has run with the desired content. It is only recorded. An undo
-	// deletes a later Job of its name.
+	// Finished is set for a Job with a TTL that has run with the desired content. It is only recorded.
 	Finished bool
 	// JobEnd is the known end of the Job from before the run.
 	JobEnd readiness.JobEnd
 	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
 	// keep waiting for it.
 	Awaited bool
+	// Earlier replaces the entry of a Job that a rollback deletes. It may be nil.
+	Earlier *state.Entry
+	// IsUnstarted is set for a Job that a rollback only deletes because its Pod never started.
+	IsUnstarted bool
 	// Admitted has the fields of the record that are still as admission rewrote them.
 	Admitted []state.Admitted
 }
@@ -55,6 +58,8 @@ type Request struct {
 	// Patch is sent instead of Send if a server-side apply can't make the change. Otherwise it is
 	// nil.
 	Patch *Patch
+	// HasRepeats is set if a rollback restores repeated list items. No server-side apply can create such an object.
+	HasRepeats bool
 	// Status is written to the status subresource afterwards, unless it is nil.
 	Status map[string]any
 }
@@ -108,4 +113,6 @@ type Hook struct {
 	// Precedes is set if a hook replaces or deletes the object during the run. Apply plans the
 	// object again after that hook.
 	Precedes bool
+	// IsRestored is set for the lasting object of a hook that a rollback writes. No record lists it.
+	IsRestored bool
 }

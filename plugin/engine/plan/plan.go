@@ -79,6 +79,8 @@ type Manifest struct {
 	Gone []state.Key
 	// Kept has the reason for each object of Gone that a guard leaves in the cluster.
 	Kept map[object.Ref]string
+	// LeftJobs are the new entries of the Jobs that a rollback leaves.
+	LeftJobs []state.Entry
 	// Moved counts the entries of Gone whose objects move to other manifests.
 	Moved int
 	// Shared has the entries of Gone that another record lists too.

@@ -34,7 +34,11 @@ func (c *Client) do(
 			mayBeWritten = true
 		}
 		if err := t.pause(ctx, err); err != nil {
-			return nil, r.fail(c.final(ctx, r, err, mayBeWritten && !isRefusedRepetition(err)))
+			err = r.fail(c.final(ctx, r, err, mayBeWritten && !isRefusedRepetition(err)))
+			if failed, isRequest := errors.AsType[*Error](err); isRequest {
+				failed.followsLostAnswer = mayBeWritten
+			}
+			return nil, err
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -15,6 +16,14 @@ type Error struct {
 	GroupKind       schema.GroupKind
 	Namespace, Name string // empty for lists and cluster-scoped objects
 	Err             error
+	// followsLostAnswer is set if an earlier attempt of the request may have succeeded.
+	followsLostAnswer bool
+}
+
+// MayBeWritten reports whether a failed write may have changed its object, because an answer was lost.
+func MayBeWritten(err error) bool {
+	failed, isRequest := errors.AsType[*Error](err)
+	return (isRequest && failed.followsLostAnswer) || errors.As(err, new(*ErrOutcomeUnknown))
 }
 
 // Error returns a text such as "apply Deployment.apps default/web: ...".

@@ -2,10 +2,12 @@ package readiness
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -62,13 +64,12 @@ const (
 
 // ReadJobEnd returns the end that a live Job with a TTL shows. It is empty for an unfinished Job, and for other objects.
 func ReadJobEnd(live map[string]any) JobEnd {
-	has := func(condition string) bool { return FindCondition(live, condition).Status == "True" }
 	switch {
 	case !HasTTL(live):
 		return ""
-	case has("Failed"), has("FailureTarget"):
+	case IsFailedJob(live):
 		return JobFailed
-	case has("Complete"):
+	case FindCondition(live, "Complete").Status == "True":
 		return JobCompleted
 	}
 	return ""
@@ -89,4 +90,30 @@ func HasFinished(live map[string]any) bool {
 		return kinds.HasFinished(live)
 	}
 	return false
+}
+
+// MayBeUnstarted reports whether the status of a live Job shows no Pod that has run. Only its Pods can confirm that.
+func MayBeUnstarted(job map[string]any) bool {
+	status := fields.MapAt(job, "status")
+	hasCounted := slices.ContainsFunc([]string{"ready", "succeeded", "failed", "terminating"}, func(key string) bool {
+		count, _ := status[key].(int64)
+		return count > 0
+	})
+	return !hasCounted && len(fields.MapAt(status, "uncountedTerminatedPods")) == 0 && !HasFinished(job)
+}
+
+// HasStarted reports whether any container of a Pod runs, or has run.
+func HasStarted(pod map[string]any) bool {
+	status := fields.MapAt(pod, "status")
+	containers := slices.Concat(fields.MapsAt(status, "initContainerStatuses"), fields.MapsAt(status, "containerStatuses"))
+	hasRun := func(c map[string]any) bool {
+		return len(fields.MapAt(c, "lastState")) > 0 || (len(fields.MapAt(c, "state")) > 0 && object.Field(c, "state", "waiting") == nil)
+	}
+	phase := fields.TextAt(status, "phase")
+	return slices.ContainsFunc(containers, hasRun) || (phase != "" && phase != "Pending")
+}
+
+// IsFailedJob reports whether a live Job has failed, even if its last Pods are still being deleted.
+func IsFailedJob(live map[string]any) bool {
+	return FindCondition(live, "Failed").Status == "True" || FindCondition(live, "FailureTarget").Status == "True"
 }

@@ -19,7 +19,8 @@ func (h *History) HasRun(r Revision) bool {
 	isLeftOver := sets.New(r.Leftover...)
 	isBad := map[contentID]bool{}
 	for _, v := range h.versions {
-		if v.IsNeverReady || (r.Result == Partial && h.isFromFailedRun(v)) {
+		isJob := v.ref().GroupKind() == kinds.Job // a rollback leaves a failed one in the record
+		if !isJob && (v.IsNeverReady || (r.Result == Partial && h.isFromFailedRun(v))) {
 			isBad[v.contentID] = true
 		}
 	}
@@ -112,7 +113,9 @@ func (h *History) isUndone(r Revision) bool {
 // isRecorded reports whether the record has the objects of a revision, and no further one that has failed.
 func (h *History) isRecorded(r Revision) bool {
 	leftover := sets.New(r.Leftover...)
-	isIgnored := func(v version) bool { return leftover.Has(v.ref()) || kinds.IsDefinition(v.ref()) }
+	isIgnored := func(v version) bool { // no rollback restores a definition or a Job
+		return leftover.Has(v.ref()) || kinds.IsDefinition(v.ref()) || v.ref().GroupKind() == kinds.Job
+	}
 	then := slice.Reject(h.versions.at(runEnd(r.Number)), isIgnored)
 	now := slice.Reject(h.versions.at(latest), isIgnored)
 	changes := countChanges(then, now)

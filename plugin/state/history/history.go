@@ -130,6 +130,9 @@ func (h *History) ListRefs(number int) []object.Ref { return listRefs(h.versions
 // ListRecorded returns the objects that the record has now.
 func (h *History) ListRecorded() []object.Ref { return listRefs(h.versions.at(latest)) }
 
+// Recorded returns the entries of ListRecorded.
+func (h *History) Recorded() []state.Entry { return h.entriesAt(latest) }
+
 // FindLastChange returns the newest revision whose run changed an object, or 0.
 func (h *History) FindLastChange(ref object.Ref) int {
 	readHash := func(at moment) string {

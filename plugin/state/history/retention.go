@@ -24,6 +24,7 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 			break
 		}
 	}
+	h.dropExposedHooks()
 	hider := h.newHider()
 	encoded := h.encoded
 	for withSpares := true; ; withSpares = false {

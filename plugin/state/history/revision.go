@@ -148,6 +148,8 @@ type Settings struct {
 	CommitTime time.Time `json:"commitTime,omitzero"`
 	// Replaced are the objects that the run has deleted and created again. A rollback may replace them too.
 	Replaced []object.Ref `json:"replaced,omitempty"`
+	// Hooks are those that the run had to run.
+	Hooks []Hook `json:"hooks,omitempty"`
 	// IsRejected is set if the server rejected the run before its first write, or if the run was killed before it stored
 	// its revision. The other settings are then those of the revision before.
 	IsRejected bool `json:"rejected,omitempty"`

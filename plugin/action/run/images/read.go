@@ -53,7 +53,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 		return found, nil
 	}
 	good, isRestored := past.FindRestored()
-	isReady := !slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return e.Awaited })
+	isReady := !slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return e.Awaited && !e.IsLeft })
 	if isRestored && isReady && good.Imported != history.FromRecord { // the overrides of an imported record are unknown
 		found = Overrides{ByName: map[string]Deployed{}, Result: good.Result}
 		all = slice.Filter(all, func(r revision) bool { return r.Number <= good.Number })

@@ -26,7 +26,7 @@ func (r Run) planEntries(manifest string, rec *state.Record, withBodies bool) []
 	for _, o := range r.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
 		isRecordedAgain := o.Op == plan.OpNone && (o.UID != "" || o.Past.Finished) && !o.Strategy.LeftAlone()
-		if o.Manifest != manifest {
+		if o.Manifest != manifest || o.Hook.IsRestored {
 			continue
 		}
 		isWritten := o.Op.Writes() || isRecordedAgain

@@ -33,7 +33,7 @@ func (r *Restoration) followDefinitions(live map[object.Ref]Live) {
 		switch {
 		case len(served) == 0 || slices.Contains(served, o.GVK().Version):
 		case fields.TextAt(definition, "spec", "conversion", "strategy") == "Webhook":
-			r.leave(o.Ref(), "the cluster no longer serves "+o.GVK().GroupVersion().String())
+			r.leaveUndone(o.Ref(), "the cluster no longer serves "+o.GVK().GroupVersion().String())
 			continue
 		default:
 			o.Body = fields.Copy(o.Body)
@@ -59,4 +59,30 @@ func listServedVersions(definition map[string]any) (names []string) {
 		}
 	}
 	return names
+}
+
+// onlyAddsFields reports whether a part of a definition accepts and serves all that an earlier version did. key is the name
+// of that part.
+func onlyAddsFields(earlier, now any, key string) bool {
+	switch old := earlier.(type) {
+	case map[string]any:
+		current, _ := now.(map[string]any)
+		return !slices.ContainsFunc(fields.Keys(old, current), func(name string) bool {
+			if key == "properties" {
+				return old[name] != nil && !onlyAddsFields(old[name], current[name], "")
+			}
+			isForPeople := slices.Contains([]string{"description", "additionalPrinterColumns", "shortNames", "categories"}, name)
+			isFirstField := name == "properties" && old[name] == nil
+			return !isForPeople && !isFirstField && name != bundleField && !onlyAddsFields(old[name], current[name], name)
+		})
+	case []any:
+		current, _ := now.([]any)
+		for i := range old {
+			if len(old) != len(current) || !onlyAddsFields(old[i], current[i], "") {
+				return false
+			}
+		}
+		return len(old) == len(current)
+	}
+	return earlier != nil && object.Equal(earlier, now)
 }

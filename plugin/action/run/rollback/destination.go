@@ -50,6 +50,15 @@ type Destination struct {
 	DeletesClaims      bool
 	DeletesDefinitions bool
 
+	// IsCurrent is set for the newest revision. The rollback then overwrites drift.
+	IsCurrent bool
+	// Jobs has the exceptions to the rule that Jobs stay.
+	Jobs JobChoices
+	// Hooks has the lasting objects of hooks that have changed since. HasLaterHooks is set if any hook has run since.
+	Hooks         []HookChange
+	HasLaterHooks bool
+	// uninstalled has the manifests that had no objects then.
+	uninstalled sets.Set[string]
 	// holders has all manifests that get an object. Only Join sets it.
 	holders map[object.Ref][]string
 	// passwords is only set during Restore.
@@ -83,6 +92,10 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 		Record:      rec,
 		WasRecorded: past.HasHad,
 		Replaced:    timeline.listReplacedAfter(number),
+		IsCurrent:   number == timeline.Current().Number,
+		Hooks:       findHookChanges(past, number),
+
+		HasLaterHooks: timeline.hasHooksAfter(number),
 	}, nil
 }
 
@@ -118,8 +131,16 @@ func (d Destination) ToRead() []state.Entry {
 	own := slice.Filter(d.sortEntries(), func(e state.Entry) bool {
 		return kinds.IsDefinition(e.Key.Ref()) || isSecret(e.Key.Ref()) || containsHash(e.LastApplied())
 	})
-	return append(own, d.listSuccessors()...)
+	jobs := slice.Filter(slices.Concat(d.Entries, d.Record.Entries), func(e state.Entry) bool {
+		return isJob(e.Key.Ref()) && d.covers(e.Key.Ref())
+	})
+	for _, h := range d.listReadHooks() {
+		own = append(own, h.Later)
+	}
+	return slices.Concat(own, jobs, d.listSuccessors())
 }
+
+func (d Destination) isUninstalled(manifest string) bool { return d.uninstalled.Has(manifest) }
 
 // ListFollowers returns the entries with fields that belong to the values of a Secret.
 func (d Destination) ListFollowers() []state.Entry {

@@ -14,8 +14,11 @@
 //	live objects ─ Destination.Restore ─► Restoration: desired objects    restore.go, restore_values.go
 //	                                      fields that follow a Secret     certificates.go, checksums.go
 //	                                      objects that follow their CRD   definitions.go
+//	                                      Jobs, objects of hooks          jobs.go, hooks.go
 //
 //	plan ─ RetainClaims ─► StatefulSets that keep their claims            scaled_claims.go
+//	plan ─ StopWritersFirst ─► Deployments with the strategy Recreate     single_writer.go
+//	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go
 //	destinations, plan ─ NewObjects ─► the later objects that stay        new_objects.go
 //	plan ─ Announce, Check ─► notes and refusals of the command           review.go
 //	plan ─ Start.Review, Start.Report ─► the changes that --atomic keeps  start_review.go
@@ -26,7 +29,8 @@
 //   - No desired object contains a hash. A secret value is only used if it has the recorded hash.
 //   - Earlier secret values need Destination.RestoresSecrets. Without it, a Secret with other values isn't written.
 //   - An existing CustomResourceDefinition gets at most an earlier caBundle.
-//   - A recorded object returns to its recorded state, without the changes that others had made to it.
+//   - No Job is written unless the user selects it. Only --prune deletes one that runs.
+//   - A recorded object returns to its recorded state, except in the fields that only others have changed.
 //   - An object that a run took over returns to its live values from before that run, and isn't deleted.
 //     That includes an object that the run applies in a new version of its definition.
 //   - Without --prune, a later object stays if its deletion could lose data, or would stop the rollback.

@@ -21,6 +21,7 @@ func Join(parts []Destination) Destination {
 		HashKey:         first.HashKey,
 		RestoresSecrets: first.RestoresSecrets,
 		DeletesClaims:   first.DeletesClaims,
+		Jobs:            first.Jobs,
 		WasRecorded: func(ref object.Ref) bool {
 			return slices.ContainsFunc(parts, func(d Destination) bool { return d.WasRecorded(ref) })
 		},
@@ -30,6 +31,8 @@ func Join(parts []Destination) Destination {
 	for _, d := range parts {
 		recorded = append(recorded, d.Record.Entries...)
 		joined.Replaced = append(joined.Replaced, d.Replaced...)
+		joined.Hooks = append(joined.Hooks, d.Hooks...)
+		joined.HasLaterHooks = joined.HasLaterHooks || d.HasLaterHooks
 		for _, e := range slices.Concat(d.Entries, d.Record.Entries) {
 			if !d.covers(e.Key.Ref()) {
 				uncovered.Insert(e.Key.Ref())

@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -9,18 +10,20 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // NewObjects decides which objects of later revisions a rollback deletes if the user hasn't chosen with --prune. An
 // object stays if its deletion could lose data, or would stop the rollback.
 type NewObjects struct {
-	// Spared has the reason for each object that stays.
+	// Spared has the reason for each object that stays because of data.
 	Spared map[object.Ref]string
-	// byManifest has the recorded objects that no destination has. since has the time of each manifest's destination.
+	// byManifest has the recorded objects that no destination has, except Jobs. since has the time of each manifest's destination.
 	byManifest map[string][]object.Ref
 	since      map[string]time.Time
 }
@@ -35,33 +38,54 @@ func FindNewObjects(steps []Step, destinations []Destination) *NewObjects {
 	}
 	n := &NewObjects{Spared: map[object.Ref]string{}, byManifest: map[string][]object.Ref{}, since: map[string]time.Time{}}
 	for i, step := range steps {
-		var added []object.Ref
+		var added []state.Entry
 		for _, e := range destinations[i].Record.Entries {
 			ref := e.Key.Ref()
-			if !restored.Has(ref) && destinations[i].covers(ref) {
-				added = append(added, ref)
+			if !restored.Has(ref) && destinations[i].covers(ref) && !isJob(ref) {
+				added = append(added, e)
+				n.byManifest[step.Manifest] = append(n.byManifest[step.Manifest], ref)
 			}
 		}
-		n.byManifest[step.Manifest] = added
 		n.since[step.Manifest] = step.To.Time
 		n.spareData(added)
 	}
 	return n
 }
 
-// spareData takes the new objects of one manifest. Half a database, without its Service or its operator, is of no use.
-func (n *NewObjects) spareData(added []object.Ref) {
-	i := slices.IndexFunc(added, deletion.MayHoldData)
-	for _, ref := range added {
+// spareData takes the new objects of one manifest. Half a database, without its Service or its operator, is of no use. A
+// governor goes anyway, since it may refuse the restored objects.
+func (n *NewObjects) spareData(added []state.Entry) {
+	i := slices.IndexFunc(added, mayHoldData)
+	for _, e := range added {
+		ref := e.Key.Ref()
 		switch {
-		case deletion.MayHoldData(ref):
+		case mayHoldData(e):
 			n.Spared[ref] = "it may hold data"
 		case isSecret(ref):
 			n.Spared[ref] = "it may have the only copy of its values"
-		case i >= 0:
-			n.Spared[ref] = "it came with " + added[i].Brief() + ", which may hold data"
+		case i >= 0 && !handover.IsGovernor(ref):
+			n.Spared[ref] = "it came with " + added[i].Key.Ref().Brief() + ", which may hold data"
 		}
 	}
+}
+
+// mayHoldData is false for a StatefulSet that is known to mount no PVC and no host path.
+func mayHoldData(e state.Entry) bool {
+	ref := e.Key.Ref()
+	if ref.GroupKind() != kinds.StatefulSet || !e.HasBody() {
+		return deletion.MayHoldData(ref) && !handover.IsGovernor(ref)
+	}
+	body := e.LastApplied()
+	isLasting := func(volume map[string]any) bool {
+		return volume["hostPath"] != nil || volume["persistentVolumeClaim"] != nil
+	}
+	return len(fields.MapsAt(fields.MapAt(body, "spec"), "volumeClaimTemplates")) > 0 ||
+		slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(ref, body), "volumes"), isLasting)
+}
+
+// SparesWorkload reports whether a new workload stays because of data.
+func (n *NewObjects) SparesWorkload() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(n.Spared)), kinds.IsWorkload)
 }
 
 // HasDeletions reports whether any new object isn't spared.
@@ -74,29 +98,18 @@ func (n *NewObjects) HasDeletions() bool {
 	return false
 }
 
-// SpareBlocked spares the deletions of a plan that must not or can't happen. forbidden are those that the user may not
-// send. It reports whether the rollback needs another plan.
-func (n *NewObjects) SpareBlocked(p *plan.Plan, forbidden sets.Set[object.Ref]) bool {
-	before := len(n.Spared)
-	for _, o := range slice.Filter(p.Objects, (*plan.Object).IsRemovedFromFiles) {
-		live := &unstructured.Unstructured{Object: o.Live}
+// Spare returns the reason for each deletion that must not or can't happen. forbidden are those that the user may not send.
+func (n *NewObjects) Spare(deletions []*plan.Object, forbidden sets.Set[object.Ref]) map[object.Ref]string {
+	spared := map[object.Ref]string{}
+	for _, o := range deletions {
 		switch {
-		case o.Op.IsRefusal():
-			n.Spared[o.Ref] = o.DescribeRefusal()
 		case forbidden.Has(o.Ref):
-			n.Spared[o.Ref] = "you may not delete it"
-		case o.Ref.GroupKind() == kinds.Job && !readiness.HasFinished(o.Live):
-			n.Spared[o.Ref] = "it hasn't finished"
-		case n.isOlder(live, o.Manifest): // a history may lack the earlier values of an adopted object
-			n.Spared[o.Ref] = "it is older than the revision, so no later one has created it"
+			spared[o.Ref] = "you may not delete it"
+		case n.isOlder(&unstructured.Unstructured{Object: o.Live}, o.Manifest): // a history may lack the earlier values of an adopted object
+			spared[o.Ref] = "it is older than the revision, so no later one has created it"
 		}
 	}
-	for _, l := range p.Leftover {
-		if l.Unchecked && !l.IsHeld {
-			n.Spared[l.Ref()] = l.Reason
-		}
-	}
-	return len(n.Spared) > before
+	return spared
 }
 
 // isOlder allows for a minute between the clocks of the server and of the run.

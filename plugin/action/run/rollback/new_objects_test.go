@@ -1,8 +1,6 @@
 package rollback
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,11 +26,15 @@ func newKindEntries(manifest, words string) (entries []state.Entry) {
 
 func TestDataKeepsTheNewObjectsOfItsManifest(t *testing.T) {
 	for name, c := range map[string]struct{ earlier, added, spared string }{
-		"plain objects":        {added: "Service ConfigMap Deployment.apps"},
-		"a Secret":             {added: "Service Secret", spared: "Secret"},
-		"a StatefulSet":        {added: "Service StatefulSet.apps", spared: "Service StatefulSet"},
-		"a PVC":                {added: "Service PersistentVolumeClaim", spared: "PersistentVolumeClaim Service"},
-		"a custom resource":    {added: "Service Database.example.org", spared: "Database Service"},
+		"plain objects":     {added: "Service ConfigMap Deployment.apps"},
+		"a Secret":          {added: "Service Secret", spared: "Secret"},
+		"a StatefulSet":     {added: "Service StatefulSet.apps", spared: "Service StatefulSet"},
+		"a PVC":             {added: "Service PersistentVolumeClaim", spared: "PersistentVolumeClaim Service"},
+		"a custom resource": {added: "Service Database.example.org", spared: "Database Service"},
+		"governors and a Job": {
+			added:  "PersistentVolumeClaim ResourceQuota ScaledObject.keda.sh Job.batch NetworkPolicy.networking.k8s.io",
+			spared: "PersistentVolumeClaim NetworkPolicy",
+		},
 		"data of the revision": {earlier: "StatefulSet.apps", added: "Service"},
 	} {
 		destinations := []Destination{
@@ -48,35 +50,37 @@ func TestDataKeepsTheNewObjectsOfItsManifest(t *testing.T) {
 	}
 }
 
+func TestOnlyAStatefulSetWithLastingVolumesMayHoldData(t *testing.T) {
+	for spec, want := range map[string]bool{
+		"{template: {spec: {volumes: [{name: a, emptyDir: {}}]}}}":              false,
+		"{template: {spec: {volumes: [{name: a, hostPath: {}}]}}}":              true,
+		"{template: {spec: {volumes: [{name: a, persistentVolumeClaim: {}}]}}}": true,
+		"{volumeClaimTemplates: [{metadata: {name: a}}]}":                       true,
+	} {
+		e := newKindEntries("a", "StatefulSet.apps")[0]
+		e.Body = fixture.Body(t, "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: "+spec+"}")
+		assert.Equal(t, want, mayHoldData(e), spec)
+	}
+}
+
 func TestBlockedDeletionsAreSpared(t *testing.T) {
-	const (
-		created = `metadata: {name: a, creationTimestamp: "2026-01-01T12:00:00Z"}`
-		service = "{apiVersion: v1, kind: Service, " + created + "}"
-		job     = "{apiVersion: batch/v1, kind: Job, " + created + ", status: {conditions: [{type: Failed, status: 'STATUS'}]}}"
-	)
+	const service = `{apiVersion: v1, kind: Service, metadata: {name: a, creationTimestamp: "2026-01-01T12:00:00Z"}}`
 	for name, c := range map[string]struct {
 		live                  string
-		op                    plan.Op
 		isForbidden, isSpared bool
 	}{
-		"a plain object":    {live: service, op: plan.OpDelete},
-		"a guard":           {live: service, op: plan.OpRefuse, isSpared: true},
-		"no permission":     {live: service, op: plan.OpDelete, isForbidden: true, isSpared: true},
-		"a failed Job":      {live: strings.Replace(job, "STATUS", "True", 1), op: plan.OpDelete},
-		"a running Job":     {live: strings.Replace(job, "STATUS", "False", 1), op: plan.OpDelete, isSpared: true},
-		"an adopted object": {live: strings.Replace(service, "2026", "2025", 1), op: plan.OpDelete, isSpared: true},
+		"a plain object":    {live: service},
+		"no permission":     {live: service, isForbidden: true, isSpared: true},
+		"an adopted object": {live: strings.Replace(service, "2026", "2025", 1), isSpared: true},
 	} {
 		live := fixture.Body(t, c.live)
-		o := &plan.Object{Manifest: "a", Ref: object.RefOf(live), Op: c.op, Reason: "a guard refuses it", Live: live}
+		o := &plan.Object{Manifest: "a", Ref: object.RefOf(live), Op: plan.OpDelete, Live: live}
 		forbidden := sets.New[object.Ref]()
 		if c.isForbidden {
 			forbidden.Insert(o.Ref)
 		}
 		step := Step{Manifest: "a", To: history.Revision{Time: time.Date(2026, 1, 1, 11, 0, 0, 0, time.UTC)}}
 		added := FindNewObjects([]Step{step}, []Destination{{Record: &state.Record{}}})
-		p := &plan.Plan{Objects: []*plan.Object{o}}
-		assert.Equal(t, c.isSpared, added.SpareBlocked(p, forbidden), name)
-		assert.Equal(t, c.isSpared, slices.Contains(slices.Collect(maps.Keys(added.Spared)), o.Ref), name)
-		assert.False(t, added.SpareBlocked(p, forbidden), "%s: the same plan needs no further one", name)
+		assert.Equal(t, c.isSpared, added.Spare([]*plan.Object{o}, forbidden)[o.Ref] != "", name)
 	}
 }

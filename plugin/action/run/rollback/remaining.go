@@ -2,22 +2,33 @@ package rollback
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// ListRemaining returns the objects of an applied plan that a new comparison would write again.
-func ListRemaining(applied, again *plan.Plan) (remaining []IrreversibleChange) {
-	isSelected := map[object.Ref]bool{}
-	for _, o := range applied.Objects {
-		isSelected[o.Ref] = true
-	}
+// isEdit reports whether a difference is a change by others in a field that the rollback of an object hasn't written.
+func isEdit(d plan.Difference, written *plan.Object) bool {
+	isRelated := func(other plan.Difference) bool { return fields.AreRelated(d.At, other.At) }
+	return d.Verdict == plan.VerdictDrift && !slices.ContainsFunc(written.Differences, isRelated)
+}
+
+// ListRemaining returns the objects of an applied plan that a new comparison would write again. With keepsEdits, only the
+// fields that the rollback has written count.
+func ListRemaining(applied, again *plan.Plan, keepsEdits bool) (remaining []IrreversibleChange) {
+	selected := indexObjects(applied)
 	for _, o := range again.Objects {
 		var paths, managers []string
+		if selected[o.Ref] == nil {
+			continue
+		}
 		for _, d := range o.Differences {
+			if keepsEdits && isEdit(d, selected[o.Ref]) {
+				continue
+			}
 			if d.Verdict != plan.VerdictRelease && d.Verdict != plan.VerdictServer {
 				paths = append(paths, strings.TrimPrefix(d.Path, "."))
 			}
@@ -27,7 +38,7 @@ func ListRemaining(applied, again *plan.Plan) (remaining []IrreversibleChange) {
 		}
 		reason := o.Reason
 		switch {
-		case !isSelected[o.Ref] || o.Op == plan.OpNone || o.Op == plan.OpSkip || o.IsRemovedFromFiles():
+		case o.Op == plan.OpNone || o.Op == plan.OpSkip || o.IsRemovedFromFiles():
 			continue
 		case o.Err != nil:
 			reason = o.Err.Error()

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -29,8 +28,9 @@ type Restoration struct {
 	Kept []object.Ref
 	// Refused has the objects that can't be restored, with the reason. Objects has only their names.
 	Refused map[object.Ref]string
-	// JobEnds has the known ends of the Jobs among Objects.
-	JobEnds     map[object.Ref]readiness.JobEnd
+	// Hooks has the objects of hooks that the rollback restores, each as its hook wrote it last.
+	Hooks map[object.Ref]state.Entry
+
 	destination Destination
 	// manifests has the manifest of each of Objects.
 	manifests map[object.Ref]string
@@ -49,7 +49,11 @@ type Restoration struct {
 	converted []object.Ref
 	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
 	definitions, unknown []object.Ref
-	// retained has the notes about StatefulSets that get "whenScaled: Retain".
+	// jobs are those that the rollback doesn't restore.
+	jobs []leftJob
+	// undone has those of left and definitions that end a rollback as refused.
+	undone []object.Ref
+	// retained has the notes about workloads that get another field than the revision has, to protect their data.
 	retained plan.Findings
 	// left has further objects that stay as they are, with the reason.
 	left []IrreversibleChange
@@ -61,7 +65,7 @@ func newRestoration(d Destination) *Restoration {
 		manifests:   map[object.Ref]string{},
 		hidden:      map[object.Ref][]object.Path{},
 		Refused:     map[object.Ref]string{},
-		JobEnds:     map[object.Ref]readiness.JobEnd{},
+		Hooks:       map[object.Ref]state.Entry{},
 		restorable:  map[object.Ref]bool{},
 		keptFields:  map[object.Ref][]KeptField{},
 	}
@@ -74,7 +78,15 @@ func (d Destination) Restore(live map[object.Ref]Live) *Restoration {
 	selected := map[object.Ref]bool{}
 	for _, e := range d.sortEntries() {
 		selected[e.Key.Ref()] = true
-		r.restoreEntry(e, live[e.Key.Ref()])
+		if !isJob(e.Key.Ref()) {
+			r.restoreEntry(e, live[e.Key.Ref()])
+		}
+	}
+	for _, j := range d.listJobs(live) {
+		r.decideJob(j)
+	}
+	for _, h := range d.listReadHooks() {
+		r.restoreHook(h, live[h.Later.Key.Ref()])
 	}
 	for _, e := range d.Record.Entries {
 		ref := e.Key.Ref()
@@ -108,24 +120,26 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	now, _ := r.destination.Record.Find(ref)
 	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
 	staysLeftOver := slices.Contains(r.destination.Leftover, ref) &&
-		(body == nil || containsHash(body) || e.Awaited || isClaim(ref) || ref.GroupKind().String() == "Job.batch")
+		(body == nil || containsHash(body) || e.Awaited || isClaim(ref))
 	switch {
 	case staysLeftOver && isUnchanged:
 		r.Kept = append(r.Kept, ref)
 	case staysLeftOver:
-		r.leave(ref, "it was only left over in that revision, and is a Job or a PVC, has secret values, or never became ready")
+		r.leave(ref, "it was only left over in that revision, and is a PVC, has secret values, or never became ready")
 	case kinds.IsDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
 		r.Kept = append(r.Kept, ref)
 		if !isUnchanged {
 			r.definitions = append(r.definitions, ref)
 		}
+		if !isUnchanged && !onlyAddsFields(body["spec"], now.LastApplied()["spec"], "spec") {
+			r.undone = append(r.undone, ref)
+		}
 	case body == nil && (isUnchanged || e.ContentHash == ""):
 		r.Kept = append(r.Kept, ref)
 		r.unknown = append(r.unknown, ref)
 	case body == nil:
-		r.refuse(e, "the history doesn't have its content")
+		r.leaveUndone(ref, "the history doesn't have its content")
 	default:
-		r.JobEnds[ref] = e.JobEnd
 		r.restoreValues(e, now.LastApplied(), live)
 	}
 }
@@ -135,6 +149,15 @@ func (r *Restoration) leave(ref object.Ref, reason string) {
 	r.left = append(r.left, IrreversibleChange{ref, reason})
 }
 
+// leaveUndone is leave for an object without which the rollback isn't complete.
+func (r *Restoration) leaveUndone(ref object.Ref, reason string) {
+	r.leave(ref, reason)
+	r.undone = append(r.undone, ref)
+}
+
+// ListUnrestored returns the objects that stay different from the destination, and may keep its Pods from working.
+func (r *Restoration) ListUnrestored() []object.Ref { return r.undone }
+
 // LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
 // whether the plan has any.
 func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
@@ -142,9 +165,9 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 	for _, o := range p.Objects {
 		switch {
 		case plan.IsUnserved(o.Err):
-			r.leave(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
+			r.leaveUndone(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
 		case slices.Contains(r.converted, o.Ref) && o.IsRejected():
-			r.leave(o.Ref, "the cluster no longer serves its API version, and its fields don't fit "+o.Key.APIVersion())
+			r.leaveUndone(o.Ref, "the cluster no longer serves its API version, and its fields don't fit "+o.Key.APIVersion())
 		case isClaim(o.Ref) && o.Op == plan.OpBlocked:
 			r.leave(o.Ref, "the server refuses its earlier spec, and it may hold data")
 		case slices.Contains(r.certified, o.Ref) && !changesOnlyBundles(o):
@@ -159,12 +182,9 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.
 func (r *Restoration) IsLive(p *plan.Plan) bool {
-	differs := func(o *plan.Object) bool {
-		now, _ := r.destination.Record.Find(o.Ref)
-		isOtherJob := o.Past.Finished && now.ContentHash != o.ContentHash
-		return o.Op != plan.OpNone || o.IsRemovedFromFiles() || isOtherJob
-	}
+	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.IsRemovedFromFiles() }
 	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 &&
+		!slices.ContainsFunc(r.jobs, leftJob.hasOtherContent) &&
 		!slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
 }
 

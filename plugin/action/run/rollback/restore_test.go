@@ -133,10 +133,10 @@ func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
 	for _, o := range r.Objects {
 		got = append(got, o.Name())
 	}
-	assert.Equal(t, []string{"own", "left-over", "lost"}, got)
-	assert.Equal(t, []object.Ref{then[2].Key.Ref()}, r.Kept)
-	assert.ErrorContains(t, r.Check(&plan.Plan{Objects: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true), "lost can't be rolled back")
-	assert.NoError(t, r.Check(&plan.Plan{Omitted: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true))
+	assert.Equal(t, []string{"own", "left-over"}, got)
+	assert.Equal(t, []object.Ref{then[2].Key.Ref(), then[3].Key.Ref()}, r.Kept)
+	assert.Equal(t, []object.Ref{then[3].Key.Ref()}, r.ListUnrestored())
+	assert.NoError(t, r.Check(&plan.Plan{}, true), "a lost object doesn't stop the others")
 }
 
 func TestNoPodStartsWithoutItsSecret(t *testing.T) {
@@ -192,7 +192,7 @@ func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 	r.Announce(p)
 	require.Len(t, r.Objects, 1)
 	assert.Equal(t, "plain", r.Objects[0].Name())
-	assert.Len(t, p.Findings.Mistakes().Messages(), 3)
+	assert.Len(t, p.Findings.Mistakes().Messages(), 2, "the PVC and the Secret")
 	assert.NoError(t, r.Check(p, false))
 }
 
@@ -209,4 +209,49 @@ func TestEachKeptFieldIsNamedAndALostImageNeedsTheFiles(t *testing.T) {
 	require.ErrorContains(t, r.Check(p, false), "earlier files")
 	assert.NotContains(t, r.Check(p, false).Error(), "--keep-current-secrets")
 	assert.NoError(t, r.Check(p, true))
+}
+
+func TestDefinitionThatOnlyAddsFields(t *testing.T) {
+	const earlier = "{versions: [{name: v1, schema: {type: object, properties: {size: {type: integer}}}}]}"
+	parse := func(spec string) any {
+		return body(t, "{apiVersion: x.io/v1, kind: App, metadata: {name: a}, spec: "+spec+"}")["spec"]
+	}
+	for edit, want := range map[[2]string]bool{
+		{"size: {", "color: {type: string}, size: {"}:        true,
+		{"type: integer", "type: integer, description: New"}: true,
+		{"type: integer", "type: string"}:                    false,
+		{"type: integer", "type: integer, maximum: 3"}:       false,
+		{"size:", "count:"}:                                  false,
+		{"type: object", "type: object, required: [size]"}:   false,
+		{"[{name: v1", "[{name: v2}, {name: v1"}:             false,
+	} {
+		now := strings.Replace(earlier, edit[0], edit[1], 1)
+		assert.Equal(t, want, onlyAddsFields(parse(earlier), parse(now), "spec"), now)
+	}
+}
+
+func TestArgumentsAreMatchedByTheirFlag(t *testing.T) {
+	hash := hashOf(t, "Old7x2Kq94mZt1")
+	for name, c := range map[string]struct {
+		earlier, live []any
+		outline       string
+		want          any
+	}{
+		"a joined flag":   {[]any{"-v", hash}, []any{"--token=new", "-v"}, "--token=" + mask.Hidden, "--token=new"},
+		"a separate flag": {[]any{"--password", hash}, []any{"-v", "--password", "new"}, mask.Hidden, "new"},
+		"a URL":           {[]any{"run", hash}, []any{"db://a:new@db", "run"}, "db://a:" + mask.Hidden + "@db", "db://a:new@db"},
+		"another flag":    {[]any{"-v", hash}, []any{"-v", "--key=new"}, "--token=" + mask.Hidden, nil},
+		"a repeated flag": {[]any{"-v", hash}, []any{"--token=a", "--token=b"}, "--token=" + mask.Hidden, nil},
+	} {
+		list := argumentList{items: c.earlier, at: object.Path{"args"}, outlines: mask.Outlines{{Path: object.Path{"args", "1"}, Text: c.outline}}}
+		assert.Equal(t, c.want, list.findLive(1, nil, c.live), name)
+	}
+}
+
+// hashOf returns the hash that a record stores for a password.
+func hashOf(t *testing.T, password string) any {
+	t.Helper()
+	keyed, err := mask.Hasher{Key: []byte("key")}.Keyed(body(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {password: "+password+"}}"))
+	require.NoError(t, err)
+	return object.Field(keyed, "data", "password")
 }

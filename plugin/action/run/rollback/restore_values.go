@@ -24,7 +24,7 @@ const maxNames = 5
 func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
 	ref := e.Key.Ref()
 	body := r.fillPasswords(e, r.reveal(e, live.Body), live.Body)
-	var current currentValues
+	current := currentValues{outlines: e.Outlines}
 	filled, _ := current.fill(nil, body, recorded, live.Body).(map[string]any)
 	var keys []string
 	if isSecret(ref) {
@@ -137,6 +137,7 @@ func findChangedKeys(desired, recorded, live map[string]any) (keys []string) {
 
 // currentValues replaces hashes with the live values at the same place.
 type currentValues struct {
+	outlines mask.Outlines
 	// taken has the places that got a live value, and lost those without one.
 	taken, lost []object.Path
 }
@@ -157,8 +158,11 @@ func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
 		for i, item := range v {
 			recordedItem := findRecorded(i)
 			liveItem := findLive(i)
-			if itemName(item) == "" && !containsHash(recordedItem) {
-				liveItem = nil // only the position is the same, so it may be another argument
+			switch {
+			case mask.IsKeyed(item) && liveItem != item:
+				liveItem = argumentList{items: v, at: at, outlines: c.outlines}.findLive(i, recorded, live)
+			case itemName(item) == "" && !containsHash(recordedItem):
+				liveItem = nil // only the position is the same, so it may be another item
 			}
 			out[i] = c.fill(append(slices.Clip(at), strconv.Itoa(i)), item, recordedItem, liveItem)
 		}

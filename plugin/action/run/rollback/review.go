@@ -66,9 +66,28 @@ func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
 	}
 	if p.Writes() {
 		notes.AddEach(plan.SeverityInfo, plan.TypeRollback, describeHooks(charts))
+	}
+	notes.Add(r.describeJobs()...)
+	notes.Add(describeKeptEdits(p)...)
+	if r.destination.HasLaterHooks || len(r.listJobsThatRan()) > 0 {
 		notes.Add(plan.Note(plan.TypeRollback, "a rollback doesn't undo hooks and migrations"))
 	}
 	p.PrependFindings(notes)
+}
+
+// describeKeptEdits names the changes by others that stay.
+func describeKeptEdits(p *plan.Plan) (notes plan.Findings) {
+	for _, o := range p.Objects {
+		var paths []string
+		for _, path := range o.Diff.KeptEdits {
+			paths = append(paths, strings.TrimPrefix(path.String(), "."))
+		}
+		if len(paths) > 0 {
+			notes.Add(plan.Note(plan.TypeRollback, "%s keeps the change made in the cluster to %s, which stays drift",
+				o.Ref.Brief(), o.Scrub(wording.List(paths, maxNames))).About(o.Ref))
+		}
+	}
+	return notes
 }
 
 func (s Step) announce(p *plan.Plan) {
@@ -100,14 +119,13 @@ func describeRecreation(o *plan.Object) string {
 	hasSource := object.Field(spec, "volumeName") != nil ||
 		object.Field(spec, "dataSource") != nil ||
 		object.Field(spec, "dataSourceRef") != nil
-	kind := o.Ref.GroupKind().String()
 	switch {
 	case o.Op != plan.OpCreate && o.Op != plan.OpReplace:
-	case kind == "PersistentVolumeClaim" && hasSource:
+	case isClaim(o.Ref) && hasSource:
 		return "is recreated from its volume or data source, and may be empty: a rollback doesn't restore data"
-	case kind == "PersistentVolumeClaim":
+	case isClaim(o.Ref):
 		return "is recreated empty: a rollback doesn't restore data"
-	case kind == "Job.batch":
+	case isJob(o.Ref):
 		return "is recreated, so it runs again"
 	}
 	return ""

@@ -35,9 +35,9 @@ func (h Histories) AdviseUndo(created map[object.Ref]bool, canJoin func(manifest
 	}
 
 	added := series.listAdded(steps)
-	mustStay := func(ref object.Ref) bool { return !created[ref] || mayHoldData(ref) }
+	isAdopted := func(ref object.Ref) bool { return !created[ref] }
 	switch {
-	case slices.ContainsFunc(added, mustStay):
+	case slices.ContainsFunc(added, isAdopted), !series.isSafeToPrune(steps, added):
 		spared := series.listSpared(steps, added)
 		deleted := slice.Reject(added, sets.New(spared...).Has)
 		if len(deleted) > 0 {

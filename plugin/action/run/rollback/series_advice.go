@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -78,14 +79,14 @@ func (t Trouble) needsOwnStep(steps []Step) bool {
 	return t.LastReady.Manifest != "" && !slices.ContainsFunc(steps, goesFarEnough)
 }
 
-// completeAdvice adds the notes. It adds --prune if the undone runs have created all newer objects, and none may hold data.
+// completeAdvice adds the notes. It adds --prune if the undone runs have created all newer objects, and nothing may be lost.
 func (s *Series) completeAdvice(advice Advice, steps []Step, created sets.Set[object.Ref], staying []object.Ref) Advice {
 	if len(steps) == 0 {
 		return Advice{}
 	}
 	advice.Notes = []string{describeStarts(steps)}
 	added := s.listAdded(steps)
-	if len(added) > 0 && created.HasAll(added...) && !slices.ContainsFunc(added, mayHoldData) {
+	if len(added) > 0 && created.HasAll(added...) && s.isSafeToPrune(steps, added) {
 		for i, c := range advice.Commands {
 			advice.Commands[i].Flags = append(c.Flags, string(plan.Prune))
 		}
@@ -104,13 +105,30 @@ func (s *Series) completeAdvice(advice Advice, steps []Step, created sets.Set[ob
 	return advice
 }
 
-// listSpared returns the added objects that a rollback without --prune keeps because of data.
+// isSafeToPrune reports whether --prune would delete no data, and no Job that may still run.
+func (s *Series) isSafeToPrune(steps []Step, added []object.Ref) bool {
+	hasLaterJob := func(step Step) bool {
+		past := s.history(step.Manifest)
+		return slices.ContainsFunc(past.ListRecorded(), func(ref object.Ref) bool { return isJob(ref) && past.FindLastChange(ref) > step.To.Number })
+	}
+	return len(s.listSpared(steps, added)) == 0 && !slices.ContainsFunc(steps, hasLaterJob)
+}
+
+// listSpared returns the added objects that a rollback without --prune keeps because of data, and the Jobs.
 func (s *Series) listSpared(steps []Step, added []object.Ref) []object.Ref {
 	all := NewObjects{Spared: map[object.Ref]string{}}
+	isAdded := sets.New(added...).Has
+	unrecorded := sets.New(added...)
 	for _, step := range steps {
-		all.spareData(slice.Filter(added, sets.New(s.history(step.Manifest).ListRecorded()...).Has))
+		recorded := slice.Filter(s.history(step.Manifest).Recorded(), func(e state.Entry) bool { return isAdded(e.Key.Ref()) })
+		all.spareData(recorded)
+		for _, e := range recorded {
+			unrecorded.Delete(e.Key.Ref())
+		}
 	}
-	return slice.Filter(added, func(ref object.Ref) bool { return mayHoldData(ref) || all.Spared[ref] != "" })
+	return slice.Filter(added, func(ref object.Ref) bool {
+		return isJob(ref) || all.Spared[ref] != "" || (unrecorded.Has(ref) && (deletion.MayHoldData(ref) || isSecret(ref)))
+	})
 }
 
 // listCommands names the revisions, unless a rollback without --to takes the same steps.
@@ -179,8 +197,6 @@ func (s *Series) isDefault(step Step) bool {
 	numbers, err := Timeline(past.Revisions).ListDestinations(past.HasRun)
 	return err == nil && numbers[0] == step.To.Number
 }
-
-func mayHoldData(ref object.Ref) bool { return deletion.MayHoldData(ref) || isSecret(ref) }
 
 // describeStarts names the oldest revision first, so that a shortened list still shows a long way back.
 func describeStarts(steps []Step) string {

@@ -28,6 +28,11 @@ type FailedRun struct {
 	Before map[string]*state.Record
 	// FromHelm has the objects of the releases that the run takes over, as Helm has deployed them.
 	FromHelm map[object.Ref]state.Entry
+	// Hooks are those that have run, and HookChanges has the lasting objects that they have written.
+	Hooks       []object.Ref
+	HookChanges []HookChange
+	// HookSnapshots has those objects from before the run.
+	HookSnapshots map[object.Ref]map[string]any
 	// Hasher is that of the files.
 	Hasher mask.Hasher
 }
@@ -57,8 +62,10 @@ type Start struct {
 	takenOver []object.Ref
 	// definitions keep the version that the run has written. Review sets it.
 	definitions []object.Ref
-	// retained has the notes about StatefulSets that keep their claims. Review sets it.
-	retained plan.Findings
+	// retained has the notes about workloads that protect their data, and notes those about Jobs and edits that stay. jobs
+	// have run. Review sets them.
+	retained, notes plan.Findings
+	jobs            []object.Ref
 }
 
 // FindStart finds the earlier state of each object that the run has written, or an interrupted run before it.
@@ -69,6 +76,9 @@ func (r FailedRun) FindStart() *Start {
 		snapshots:    map[object.Ref][]map[string]any{},
 		writable:     sets.New[object.Ref](),
 		onlyRecorded: sets.New[object.Ref](),
+	}
+	for ref, live := range r.HookSnapshots {
+		s.snapshots[ref] = []map[string]any{live}
 	}
 	for _, earlier := range r.Interrupted {
 		s.replaced = append(s.replaced, earlier.Replaced...)
@@ -91,6 +101,12 @@ func (r FailedRun) FindStart() *Start {
 // records have now.
 func (s *Start) NewDestination(recorded []state.Entry) Destination {
 	earlier := state.RecordOf("", s.entries)
+	uninstalled := sets.New[string]()
+	for name, rec := range s.run.Before {
+		if interrupted := s.run.Interrupted[name]; !rec.Exists || (interrupted != nil && len(interrupted.Before.Entries) == 0) {
+			uninstalled.Insert(name)
+		}
+	}
 	return Destination{
 		Name:    "the start of the run",
 		Entries: s.entries,
@@ -107,6 +123,8 @@ func (s *Start) NewDestination(recorded []state.Entry) Destination {
 		SkipsLost:          true,
 		DeletesClaims:      true,
 		DeletesDefinitions: true,
+		Hooks:              s.run.HookChanges,
+		uninstalled:        uninstalled,
 	}
 }
 
@@ -150,8 +168,9 @@ func (r FailedRun) findOrigin(o *plan.Object) origin {
 	case manifest != "" && !needsLiveValues:
 		found.entry = entry
 		found.entry.JobEnd = o.Past.JobEnd
-		if o.Live != nil { // an unfinished Job must run again
-			found.entry.JobEnd = readiness.ReadJobEnd(o.Live)
+		if isJob(o.Ref) && o.Live != nil { // a Job that hadn't succeeded must run again
+			found.entry.JobEnd = ""
+			found.entry.Awaited = readiness.FindCondition(o.Live, "Complete").Status != "True"
 		}
 		found.manifest = manifest
 	case o.Err != nil: // it may have existed
@@ -226,7 +245,7 @@ func (s *Start) addEntry(o *plan.Object, to origin) {
 	if to.isTakenOver {
 		s.takenOver = append(s.takenOver, o.Ref)
 	}
-	if !to.wasReady {
+	if !to.wasReady && !isJob(o.Ref) {
 		s.unready = append(s.unready, o.Ref)
 	}
 }

@@ -30,6 +30,9 @@ func (s *Start) lose(ref object.Ref, reason string) {
 // noteLosses notes the changes that restoring the fields doesn't undo.
 func (s *Start) noteLosses(o *plan.Object, to origin) {
 	const recreated = "the object was deleted, so it is recreated from the record as a new object"
+	if isJob(o.Ref) {
+		return
+	}
 	if to.isDeleted {
 		s.lose(o.Ref, recreated)
 		return
@@ -37,9 +40,8 @@ func (s *Start) noteLosses(o *plan.Object, to origin) {
 	if !s.run.Written[o.Ref] {
 		return
 	}
-	isHandover := o.Handover.StopsFirst() || o.Handover.IsCurrentHolder // it loses no claim
+	isHandover := o.Handover.StopsFirst() || o.Handover.IsCurrentHolder || o.Handover.GoesFirst() // it loses no claim
 	switch {
-	case to.entry.JobEnd != "": // the Job has run, and isn't recreated
 	case o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes):
 		s.lose(o.Ref, "fields that were added by hand were removed, and are not restored")
 	case o.Op == plan.OpDelete && o.Live != nil && !isHandover:
@@ -80,6 +82,7 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 	s.Lost = slices.Concat(s.Lost, r.secrets, r.left)
 	s.definitions = r.definitions
 	s.retained = r.retained
+	s.jobs = r.listJobsThatRan()
 	for _, l := range p.Leftover {
 		switch {
 		case !s.writable.Has(l.Ref()):
@@ -91,7 +94,8 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 	}
 	p.Leftover = nil
 	p.Findings = p.Findings.Mistakes()
-	p.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return s.writable.Has(o.Ref) })
+	p.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return s.writable.Has(o.Ref) || o.Hook.IsRestored })
+	s.notes = slices.Concat(r.describeJobs(), describeKeptEdits(p))
 	for _, o := range p.Objects {
 		if slices.Contains(s.unready, o.Ref) {
 			o.Strategy.NoWait = true
@@ -110,6 +114,9 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 
 // KeepsChanges reports whether the rollback leaves changed objects on purpose.
 func (s *Start) KeepsChanges() bool { return len(s.LeftAlone)+len(s.definitions)+len(s.retained) > 0 }
+
+// ListActions returns the hooks and Jobs that have run. No rollback undoes their work.
+func (s *Start) ListActions() []object.Ref { return slices.Concat(s.run.Hooks, s.jobs) }
 
 // Report says where the rollback has done more or less than usual.
 func (s *Start) Report(remarks *plan.Findings) {
@@ -135,7 +142,7 @@ func (s *Start) Report(remarks *plan.Findings) {
 	if len(s.definitions) > 0 {
 		remarks.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(s.definitions)).About(s.definitions...))
 	}
-	remarks.Add(s.retained...)
+	remarks.Add(slices.Concat(s.retained, s.notes)...)
 	for _, l := range s.Lost {
 		remarks.Add(plan.Warning(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
 	}

@@ -216,17 +216,17 @@ func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
 
 // The rollback doesn't wait for an object that wasn't ready before the run.
 func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
-	job := func(image string, ready bool) string {
-		status := "{conditions: [{type: Failed, status: 'True'}]}"
+	pod := func(image string, ready bool) string {
+		status := "{phase: Failed}"
 		if ready {
-			status = "{conditions: [{type: Complete, status: 'True'}]}"
+			status = "{phase: Running, conditions: [{type: Ready, status: 'True'}]}"
 		}
-		return "{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: x}, spec: {template: {spec: {containers: [{image: " + image + "}]}}}, status: " + status + "}"
+		return "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: x}, spec: {containers: [{image: " + image + "}]}, status: " + status + "}"
 	}
 	for _, ready := range []bool{true, false} {
 		w := newTestbed(t)
-		o := w.did(plan.OpUpdate, job("b", ready), job("a", ready))
-		b := w.back(w.recorded(job("a", ready)))
+		o := w.did(plan.OpUpdate, pod("b", ready), pod("a", ready))
+		b := w.back(w.recorded(pod("a", ready)))
 		require.Empty(t, b.Lost)
 		assert.Equal(t, ready, len(b.unready) == 0)
 		way := &plan.Object{Ref: o.Ref, Op: plan.OpUpdate}

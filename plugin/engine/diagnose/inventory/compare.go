@@ -209,6 +209,7 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 	}
 	out := rec.Without(nil)
 	for i, e := range out.Entries {
+		out.Entries[i].IsLeft = false // only an apply runs it again
 		body := bodies[e.Key.Ref()]
 		if body != nil && HasHashedValues(e) {
 			if hash, err := c.Hasher.Content(body); err == nil { // without the key, no value can be compared

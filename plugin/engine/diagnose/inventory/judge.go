@@ -38,6 +38,8 @@ func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
 		return ObjectStatus{Status: NotReady, Reason: "failed, and deleted after its TTL", Failed: true}
 	case end == readiness.JobUnseen:
 		return ObjectStatus{Status: Ready, Reason: plan.UnseenJobReason, IsUnseenJob: true}
+	case end == readiness.JobCompleted && e.RanBefore == e.ContentHash:
+		return ObjectStatus{Status: Ready, Reason: "finished before the rollback"}
 	case end == readiness.JobCompleted:
 		return ObjectStatus{Status: Ready, Reason: "finished, and deleted after its TTL"}
 	case f.Object == nil:

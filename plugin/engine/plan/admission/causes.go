@@ -55,11 +55,12 @@ func (r Refusal) FindCauses(ctx context.Context, objects []*plan.Object, live Re
 }
 
 func isChanged(o *plan.Object) bool {
-	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || (o.Op == plan.OpUpdate && len(o.Differences) > 0)
+	isDeletedFirst := o.Handover.GoesFirst() && kinds.IsAdmissionRule(o.Ref)
+	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || (o.Op == plan.OpUpdate && len(o.Differences) > 0) || isDeletedFirst
 }
 
 func changesField(o *plan.Object, prefix string) bool {
-	return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under(prefix) })
+	return o.Op == plan.OpDelete || slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under(prefix) })
 }
 
 // isInvalid reports whether the server's own validation refuses the object.
@@ -115,7 +116,8 @@ func (e evidence) affectsAdmission(o *plan.Object) bool {
 	case e.targets.Has(o.Ref) && !kinds.IsWorkload(refused): // a workload's settings change in every release
 		return o.Op == plan.OpCreate || o.Ref.Namespace == "" || e.isNamed(o.Ref)
 	case o.Ref.Group == kinds.ValidatingAdmissionPolicy.Group: // a new rule only refuses more
-		return o.Live != nil && e.isNamed(o.Ref)
+		isBinding := kinds.IsPolicyBinding(o.Ref) && strings.Contains(e.text, "with binding '"+o.Ref.Name+"'")
+		return o.Live != nil && (isBinding || e.isNamed(o.Ref))
 	}
 	return e.isNamed(o.Ref)
 }

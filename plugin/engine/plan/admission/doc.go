@@ -12,5 +12,5 @@
 //
 //   - Without a refusal, the package sends no request. It only reads the policy or the webhook that refuses.
 //   - The server's own validation only depends on a definition, and on the objects that fill in values.
-//   - A deletion is never a cause, since it comes last.
+//   - A deletion is only a cause if it comes first, like that of a quota.
 package admission

@@ -117,7 +117,7 @@ func (cv *clusterView) compareStorage(ctx context.Context, c *view.Change, befor
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "empty volumes", err))
 		case len(filled) > 0 && isEmpty:
-			out = append(out, warn(c.Ref, "gets %s instead of %s", describeEmpty(next), describeClaims("", filled)))
+			out = append(out, warn(c.Ref, "gets %s instead of %s", describeEmpty(next), describeClaims("", filled)).dangerIf(next.claims != nil))
 		}
 	}
 	return out

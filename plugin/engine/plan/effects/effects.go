@@ -139,6 +139,8 @@ type finding struct {
 	errs       []error
 	hasFailed  bool
 	isOptional bool
+	// isDanger is that of plan.Finding.
+	isDanger bool
 	// needsFlag is set if no annotation accepts the finding.
 	needsFlag bool
 	// isGap is set if the finding is about a whole check.
@@ -201,6 +203,12 @@ func (f finding) noteIf(isHarmless bool) finding {
 	return f
 }
 
+// dangerIf lets a warning stop a rollback too.
+func (f finding) dangerIf(isDanger bool) finding {
+	f.isDanger = isDanger
+	return f
+}
+
 func (f finding) causedBy(causes ...*view.Change) finding {
 	f.causes = causes
 	return f
@@ -211,6 +219,7 @@ func (cv *clusterView) newEffect(name string, f finding) plan.Finding {
 	e := plan.Finding{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message = e.Object.String() + " " + f.text
 	e.IsEffect = true
+	e.IsDanger = f.isDanger
 	e.IsOptional = f.isOptional
 	e.Accepted = len(f.causes) > 0
 	e.IsPlainRestart = f.isPlainRestart

@@ -110,7 +110,7 @@ func (cv *clusterView) checkNeeds(ctx context.Context, c *view.Change) []finding
 }
 
 func describeNeeds(user object.Ref, missing []string) finding {
-	return cannotStart(user, "neither the cluster nor the plan has "+wording.List(missing, maxNames))
+	return cannotStart(user, "neither the cluster nor the plan has "+wording.List(missing, maxNames)).dangerIf(true)
 }
 
 func (n need) String() string {

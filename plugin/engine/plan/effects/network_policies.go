@@ -2,9 +2,7 @@ package effects
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -30,7 +28,7 @@ func listPermits(policy map[string]any) (all []permit) {
 	spec := fields.MapAt(policy, "spec")
 	for direction, peers := range map[string]string{"ingress": "from", "egress": "to"} {
 		for _, rule := range fields.MapsAt(spec, direction) {
-			all = append(all, permit{selector: readPolicySelector(policy), direction: direction, rule: rule})
+			all = append(all, permit{selector: kinds.ReadPolicySelector(policy), direction: direction, rule: rule})
 			for _, peer := range fields.MapsAt(rule, peers) {
 				if len(fields.MapAt(peer, "namespaceSelector")) == 0 && peer["podSelector"] != nil {
 					selector := kinds.ParseSelector(fields.MapAt(peer, "podSelector"))
@@ -40,10 +38,6 @@ func listPermits(policy map[string]any) (all []permit) {
 		}
 	}
 	return all
-}
-
-func readPolicySelector(policy map[string]any) labels.Selector {
-	return kinds.ParseSelector(fields.Copy(fields.MapAt(policy, "spec", "podSelector")))
 }
 
 // isGrantedBy reports whether a policy has a permit in the same place for Pods with some labels.
@@ -127,7 +121,7 @@ func (p permit) isDeniedBy(policies view.Bodies, set labels.Set) bool {
 	isIsolated := false
 	for _, policy := range policies {
 		spec := fields.MapAt(policy, "spec")
-		if !selects(readPolicySelector(policy), set) || !hasDirection(spec, p.direction) {
+		if !kinds.Isolates(policy, set, p.direction) {
 			continue
 		}
 		if slices.ContainsFunc(fields.MapsAt(spec, p.direction), allows) {
@@ -136,12 +130,4 @@ func (p permit) isDeniedBy(policies view.Bodies, set labels.Set) bool {
 		isIsolated = true
 	}
 	return isIsolated
-}
-
-func hasDirection(spec map[string]any, direction string) bool {
-	listed, _ := spec["policyTypes"].([]any)
-	if len(listed) == 0 {
-		return direction == "ingress" || spec[direction] != nil
-	}
-	return slices.ContainsFunc(listed, func(name any) bool { return strings.EqualFold(fmt.Sprint(name), direction) })
 }

@@ -34,7 +34,13 @@ func findRefusedPods(ctx context.Context, cv *clusterView) []finding {
 	starting := slice.Filter(cv.ListChanges(), func(c *view.Change) bool {
 		return c.IsEdit() && c.StartsPods() && !c.Is(kinds.Pod) && c.CountPodsAfter() > 0
 	})
-	results := cluster.Map(starting, func(c *view.Change) []finding { return cv.checkNewPods(ctx, c) })
+	results := cluster.Map(starting, func(c *view.Change) []finding {
+		found := cv.checkNewPods(ctx, c)
+		for i, f := range found {
+			found[i] = f.dangerIf(c.RestartsPods() && stopsAllPodsFirst(c))
+		}
+		return found
+	})
 	return slices.Concat(results...)
 }
 

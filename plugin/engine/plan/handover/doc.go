@@ -7,6 +7,7 @@
 //	addresses.go      any other update that replaces the name of a departing Service waits too
 //	exchanges.go      the current holder of an exclusive value, such as a host, goes directly before its next holder
 //	losses.go         unless its deletion loses something
+//	governors.go      a departing quota, webhook or autoscaler is deleted before the objects that it governs are written
 //	rivals.go         a departing workload is deleted before a new one takes its volume or host port
 //	writers.go        which live Pods use that volume, whatever record has them
 //	volumes.go        which volumes two workloads can't share

@@ -37,6 +37,8 @@ type Planner struct {
 	ExplainUnprunable func(context.Context, object.Ref) (string, error)
 	// NoWait is set if the run doesn't wait until objects are ready.
 	NoWait bool
+	// DeletesGovernorsFirst is set for a run that can create a deleted object again. Restores is set for a rollback.
+	DeletesGovernorsFirst, Restores bool
 }
 
 // Departing is a live object that has left the files.
@@ -81,6 +83,9 @@ func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
 		return err
 	}
 	if err := s.planExchanges(ctx); err != nil {
+		return err
+	}
+	if err := s.planGovernors(ctx); err != nil {
 		return err
 	}
 	s.planTraffic(ctx)

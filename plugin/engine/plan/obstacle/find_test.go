@@ -82,7 +82,7 @@ func listTypeCases() []typeCase {
 		{plan.ObstacleFailOn, withWarning(plan.TypeLostObject), "3 3 3 3 3 3", "--fail-on=-lost-object"},
 		{plan.ObstacleWarning, withWarning(plan.TypeHelmValues), "3 3 3 0 3 3", "--fail-on=-helm-values"},
 		{plan.ObstacleFailedCheck, withObject(plan.OpUpdate, func(o *plan.Object) { o.Handover.ReadErr = errors.New("timeout") }), "1 1 1 0 1 1", ""},
-		{plan.ObstacleInvalid, withFailure(&plan.InvalidError{Lines: []string{"invalid"}}), "1 1 1 0 3 1", ""},
+		{plan.ObstacleInvalid, withFailure(&plan.InvalidError{Lines: []string{"invalid"}}), "1 1 1 0 3 -", ""},
 		{plan.ObstacleUnreadable, withFailure(plan.ErrUnreadable), "1 1 0 0 3 -", ""},
 		{plan.ObstacleFailed, withObject(plan.OpError, func(o *plan.Object) {
 			o.Err = plan.LocatedError("denied")

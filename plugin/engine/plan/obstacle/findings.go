@@ -41,7 +41,8 @@ func stopsByDefault(f plan.Finding, failOn failon.List) bool {
 	if f.Severity == plan.SeverityNotChecked {
 		return false
 	}
-	return stop == failon.StopOnNote || (stop == failon.StopOnWarning && f.Severity == plan.SeverityWarning)
+	stopsOnWarning := stop == failon.StopOnWarning || (stop == failon.StopOnDanger && f.IsDanger)
+	return stop == failon.StopOnNote || (stopsOnWarning && f.Severity == plan.SeverityWarning)
 }
 
 // listStopping returns an obstacle for each masked finding that stops a run. Warnings come first.

@@ -58,7 +58,7 @@ func listRows() []row {
 		{plan.ObstacleFailOn, refusal, stop, stop, nil, true, false, ""},
 		{plan.ObstacleWarning, refusal, stop, stop, nil, false, false, ""},
 		{plan.ObstacleFailedCheck, failure, stop, stop, nil, false, false, ""},
-		{plan.ObstacleInvalid, failure, stop, stop, nil, false, true, "can't be applied"},
+		{plan.ObstacleInvalid, failure, stop, leave, nil, false, true, "can't be applied"},
 		{plan.ObstacleUnreadable, failure, stop, leave, reviews, false, true, "can't be read"},
 		{plan.ObstacleFailed, failure, stop, leave, nil, false, true, "can't be applied"},
 		{plan.ObstacleOrder, failure, stop, stop, nil, false, false, ""},

@@ -11,8 +11,8 @@
 //     dependency between the two objects.
 //   - The user's order overrides the built-in order. Only required edges stay: to the object's
 //     namespace, its definition and the objects that its Pods need.
-//   - Deletions come after everything else, in the reverse order. The only exception is an object whose
-//     successor needs its volume or an exclusive value (handovers.go).
+//   - Deletions come after everything else, in the reverse order. The exceptions are an object whose
+//     successor needs its volume or an exclusive value, and one that governs others (handovers.go).
 //   - A repeated dry run comes before the workloads of its manifest, unless it needs them (dry_runs.go).
 //   - An edge passes on failures only if it is hard.
 //   - Nodes that wait for each other are a [CycleError], before anything is written.

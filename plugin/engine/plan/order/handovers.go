@@ -93,6 +93,17 @@ func afterRivals(g *Graph, stay *orderSide) {
 	}
 }
 
+// afterGovernors lets an object wait for the deletions that go first. It is still written if one of them fails.
+func afterGovernors(g *Graph, stay *orderSide) {
+	for old, o := range g.objects {
+		for _, governed := range o.Handover.Governed {
+			if i, found := stay.byRef[governed.Ref]; found {
+				stay.link(i, Edge{On: old, Need: NeedDone, Why: "it governs the object"})
+			}
+		}
+	}
+}
+
 // stopRivalsLate lets a workload that stops first wait for all that its successors wait for. So the gap is short,
 // and the workload stays if one of those fails. Call it after the other edges were added.
 func (g *Graph) stopRivalsLate() {

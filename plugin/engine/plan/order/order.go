@@ -105,7 +105,9 @@ type Object struct {
 }
 
 // isDeletedLast reports whether the run deletes an object after all writes.
-func (o *Object) isDeletedLast() bool { return o.Deleted && !o.Handover.StopsFirst() }
+func (o *Object) isDeletedLast() bool {
+	return o.Deleted && !o.Handover.StopsFirst() && !o.Handover.GoesFirst()
+}
 
 // listChanges returns the changes that change rules can match.
 func listChanges(objects []*Object) []rules.Change {
@@ -162,7 +164,7 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 		g.Nodes[i].Object = i
 		switch {
 		case o.IsInOtherManifest: // others wait for the object of the other manifest
-		case o.IsRemovedFromFiles && o.Handover.StopsFirst(): // see handovers.go
+		case o.IsRemovedFromFiles && (o.Handover.StopsFirst() || o.Handover.GoesFirst()): // see handovers.go
 		case o.IsRemovedFromFiles:
 			leave.add(i, o)
 		default:
@@ -176,6 +178,7 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 	}
 	deletionsLast(g, stay, leave)
 	afterRivals(g, stay)
+	afterGovernors(g, stay)
 	addChangeOrder(g, asked)
 	afterFinalizers(leave)
 	afterNewAddresses(stay)

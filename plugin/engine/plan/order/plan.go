@@ -18,7 +18,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 			Manifest:            o.Manifest,
 			Body:                o.Desired.Body,
 			IsRemovedFromFiles:  o.IsRemovedFromFiles(),
-			Deleted:             o.Op == plan.OpDelete && !o.Past.Finished,
+			Deleted:             o.Op == plan.OpDelete,
 			IsInOtherManifest:   o.Ownership.IsInOtherManifest,
 			Handover:            o.Handover,
 			FollowsDryRuns:      settings[o] != nil,

@@ -3,6 +3,7 @@ package planner
 import (
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
@@ -31,4 +32,16 @@ func checkAutoscalerRead(s *subject, err error) error {
 			s.planner.Actor.DescribeDenial("list them"))
 	}
 	return nil
+}
+
+// markLostAutoscalers marks the targets of the autoscalers that the run deletes first.
+func markLostAutoscalers(d *draft) {
+	targets := map[object.Ref]bool{}
+	for _, e := range listPruned(d, handover.IsGovernor) {
+		target, _ := links.FindScaled(e.ref, d.live[e.ref].Object)
+		targets[target] = d.planner.DeletesGovernorsFirst
+	}
+	for _, s := range d.subjects {
+		s.losesAutoscaler = targets[s.Ref] && !s.scaled
+	}
 }

@@ -46,7 +46,8 @@ type comparison struct {
 	derivesTypes bool
 	// sendsRepeats is set if the body to send repeats items, which only a patch can write.
 	sendsRepeats bool
-	// sendAsNew is the body for a replacement, if the body to send has values that admission made or the server derives.
+	// sendAsNew is the body for a replacement, if the body to send has values that admission made or the server derives,
+	// or lacks edits that stay.
 	sendAsNew map[string]any
 	// byRules has the paths that rebase rules matched, with their rules.
 	byRules rules.Rebased

@@ -50,7 +50,7 @@ func complete(ctx context.Context, d *draft) error {
 	readBindings(ctx, d)
 	listManifests(d)
 	collectFindings(d)
-	planDeletions(d, guards)
+	planDeletions(d, guards, findSpared(ctx, d))
 	dropForeignEntries(d)
 	cmp.Or(d.planner.Settings, &plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	checkDeletions(ctx, d)
@@ -58,6 +58,7 @@ func complete(ctx context.Context, d *draft) error {
 		return err
 	}
 	limitDeletions(d)
+	spareRefused(d)
 	describeLeftovers(d)
 	planRepairs(d)
 	if err := planHandovers(ctx, d); err != nil {

@@ -55,7 +55,7 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 }
 
 // planDeletions deletes, refuses, forgets or keeps each entry that was removed from the files.
-func planDeletions(d *draft, guards []prune.Filter) {
+func planDeletions(d *draft, guards []prune.Filter, spared map[object.Ref]string) {
 	for _, e := range d.removed {
 		m := d.manifest(e.manifest)
 		live := d.live[e.ref]
@@ -64,7 +64,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			continue
 		}
 		candidate := e.candidate(live)
-		candidate.Entry.WhySpared = d.planner.Spared[e.ref]
+		candidate.Entry.WhySpared = spared[e.ref]
 		kept := prune.First(guards, candidate)
 		switch {
 		case kept == nil:

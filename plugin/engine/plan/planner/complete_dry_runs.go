@@ -62,7 +62,7 @@ func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []p
 		return listWaitsForCurrentHolders(s)
 	}
 	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
-	causes, err := refusal.FindCauses(ctx, d.plan.Objects, d.pods)
+	causes, err := refusal.FindCauses(ctx, slices.Concat(d.plan.Objects, listDepartingRules(d, s)), d.pods)
 	if err != nil && len(causes) == 0 {
 		s.addSkippedCheck("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error()))
 	}
@@ -71,9 +71,26 @@ func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []p
 		if kinds.IsWorkload(cause.Ref) && cause.Ref.GroupKind() != kinds.Pod { // it serves a webhook
 			wait.Until = plan.UntilReady
 		}
+		if cause.Op == plan.OpDelete {
+			wait.Until = plan.UntilDeleted
+		}
 		waits = append(waits, wait)
 	}
 	return waits
+}
+
+// listDepartingRules returns the admission rules that the run may delete before it writes an object. Package handover
+// refuses that object if they stay.
+func listDepartingRules(d *draft, s *subject) (deletions []*plan.Object) {
+	if !d.planner.DeletesGovernorsFirst {
+		return nil
+	}
+	for _, e := range listPruned(d, kinds.IsAdmissionRule) {
+		o := newDeletion(d, e)
+		o.Handover.Governed = []*plan.Object{s.Object}
+		deletions = append(deletions, o)
+	}
+	return deletions
 }
 
 // maxCausesNamed limits the objects in the reason for a deferred dry run.

@@ -26,6 +26,9 @@ func planHandovers(ctx context.Context, d *draft) error {
 		PossibleExchanges: d.possibleExchanges,
 		ExplainUnprunable: d.planner.ExplainUnprunable,
 		NoWait:            d.planner.NoWait,
+		Restores:          d.planner.Restores,
+
+		DeletesGovernorsFirst: d.planner.DeletesGovernorsFirst,
 	}
 	if err := handovers.Plan(ctx, d.plan); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 // limitDeletions refuses all deletions if there are more than MaxPrune allows. A mistake that removes most of the
 // files must not remove most of the cluster.
 func limitDeletions(d *draft) {
-	deletions := slice.Filter(d.plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpDelete && !o.Past.Finished })
+	deletions := slice.Filter(d.plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpDelete })
 	recorded := 0
 	for _, m := range d.plan.Manifests {
 		if m.Record != nil {

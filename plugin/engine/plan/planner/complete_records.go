@@ -74,7 +74,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 	unmasked := 0
 	for _, s := range subjects {
 		switch {
-		case s.Op != plan.OpNone || s.Strategy.LeftAlone():
+		case s.Op != plan.OpNone || s.Strategy.LeftAlone() || s.Hook.IsRestored:
 		case hasStaleEntry(s):
 			stale++
 			s.Ownership.IsNewToRecord = !s.recorded && s.UID != ""

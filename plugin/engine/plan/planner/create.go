@@ -23,6 +23,7 @@ func planNew(ctx context.Context, s *subject) error {
 		s.Request.Send = fields.Apply(s.Request.Send, removals(s.repeats))
 	}
 	s.SetOp(plan.OpCreate, "")
+	s.Request.HasRepeats = s.planner.Restores && len(removals(s.repeats)) < len(s.repeats)
 	s.Request.Status = status
 	s.Diff.After = desired
 	mustExist := s.entry.UID != "" && s.entry.ContentHash != "" && s.Past.JobEnd == ""

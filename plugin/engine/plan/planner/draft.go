@@ -47,8 +47,8 @@ type subject struct {
 	*plan.Object
 	// policyTypes is nil unless a first comparison has shown that a NetworkPolicy needs these types.
 	policyTypes []any
-	// restoredJobEnd is that of Input.JobEnds.
-	restoredJobEnd readiness.JobEnd
+	// keepsEdits is that of Input.
+	keepsEdits bool
 
 	planner *Planner
 	run     *planContext
@@ -73,6 +73,8 @@ type subject struct {
 	differsOnlyByRules bool
 	// scaled is set if an autoscaler in the input targets the object.
 	scaled bool
+	// losesAutoscaler is set if the run means to delete its autoscaler.
+	losesAutoscaler bool
 	// newNamespace is set if the same run creates the object's namespace.
 	newNamespace bool
 	schema       *openapi.Schema
@@ -160,8 +162,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 	scaled := findScaled(inputs)
 	namespaces := findNamespaces(inputs)
 	for _, in := range inputs {
-		label := in.applySetID()
-		run.labels[label] = true
+		run.labels[in.applySetID()] = true
 		for _, key := range in.Releases {
 			run.ownReleases[key] = true
 		}
@@ -170,7 +171,6 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 		}
 		for _, o := range in.Objects {
 			s := newSubject(ctx, p, run, in, o)
-			s.label = label
 			s.scaled = scaled[s.Ref]
 			s.newNamespace = namespaces[s.Ref.Namespace]
 			out = append(out, s)
@@ -195,12 +195,18 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 		recordExists: in.Record != nil && in.Record.Exists,
 	}
 	s.entry, s.recorded = in.findEntry(ref)
+	s.label = in.applySetID()
+	if last, isHook := in.RestoredHooks[ref]; isHook {
+		s.entry, s.recorded = last, true
+		s.label = ""
+		s.Hook.IsRestored = true
+	}
 	s.previous.ref = in.Versions.previous[ref]
 	if s.previous.ref != (object.Ref{}) {
 		s.previous.entry, _ = in.findEntry(s.previous.ref)
 	}
 	s.Past.Awaited = s.entry.Awaited || s.entry.JobEnd == readiness.JobFailed
-	s.restoredJobEnd = in.JobEnds[ref]
+	s.keepsEdits = in.KeepsEdits
 	s.Masking = newMasking(p, s.entry, s.previous.entry)
 	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error

@@ -130,6 +130,9 @@ func dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstru
 	if p.Helm != nil && !s.Mapping.SupportsOnlyPut() {
 		return dryRunHelmCreate(ctx, s, object.RefOf(body).Name)
 	}
+	if s.Request.HasRepeats {
+		return p.Cluster.Create(ctx, s.Mapping, body, cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager})
+	}
 	if !s.Mapping.SupportsOnlyPut() {
 		return p.Cluster.Apply(ctx, s.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})
 	}

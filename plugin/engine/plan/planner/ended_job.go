@@ -9,9 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -27,13 +25,11 @@ func planEndedJob(s *subject, live *unstructured.Unstructured) bool {
 	}
 	end := plan.JudgeRemovedJob(s.entry, applied, live)
 	s.Past.JobEnd = cmp.Or(end, s.entry.JobEnd)
-	isGone := live == nil || live.GetDeletionTimestamp() != nil
 	switch {
 	case s.planner.Helm != nil: // Helm creates every missing object
-	case !isUnchanged && isGone && s.restoredJobEnd != "":
-		keepJobRemoved(s, s.restoredJobEnd)
 	case !isUnchanged || end == "":
-	case end == readiness.JobFailed && !s.planner.Restores:
+	case s.planner.Restores: // the user has selected it
+	case end == readiness.JobFailed:
 		s.AddFinding(plan.Note(plan.TypeComparison, "the Job failed and was deleted, so it runs again"))
 	default:
 		keepJobRemoved(s, end)
@@ -60,24 +56,11 @@ func planAfterRemoval(ctx context.Context, s *subject) error {
 	return err
 }
 
-// deleteLaterJob changes the replacement of a Job into its deletion, if an undo restores a Job that has already run.
-func deleteLaterJob(_ context.Context, s *subject) error {
-	if s.Op != plan.OpReplace || s.restoredJobEnd == "" {
-		return nil
-	}
-	s.SetOp(plan.OpDelete, "")
-	s.Differences = nil
-	s.Findings = nil
-	s.Diff = plan.Diff{Before: object.StripServerFields(compare.WithoutStatus(s.Live))}
-	keepJobRemoved(s, s.restoredJobEnd)
-	return nil
-}
-
 func keepJobRemoved(s *subject, end readiness.JobEnd) {
 	s.Past.Finished = true
 	s.Past.JobEnd = end
 	switch {
-	case s.IsUnfinishedJob() && !s.planner.Restores:
+	case s.IsUnfinishedJob():
 		f := plan.Warning(plan.TypeUnfinishedJob,
 			"%s may have failed: the last run ended while it waited, and the Job was deleted since; %s. "+
 				"If it has succeeded, --fail-on=-%s records it as done", s.Ref.Brief(), plan.UnseenJobAdvice, plan.TypeUnfinishedJob)
@@ -85,10 +68,6 @@ func keepJobRemoved(s *subject, end readiness.JobEnd) {
 	case end == readiness.JobUnseen:
 		f := plan.NotChecked(plan.TypeReadiness, "%s: %s; %s", s.Ref, plan.UnseenJobReason, plan.UnseenJobAdvice)
 		s.planFindings.Add(f.In(s.Manifest).About(s.Ref))
-	case end == readiness.JobFailed:
-		s.addCaution(plan.TypeReadiness, "the restored Job has failed, and only apply runs it again")
-	case s.planner.Restores:
-		s.AddFinding(plan.Note(plan.TypeComparison, "the restored Job has already run, so it isn't created again"))
 	default:
 		s.AddFinding(plan.Note(plan.TypeComparison,
 			"the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again"))

@@ -101,7 +101,7 @@ func completeForHelm(ctx context.Context, d *draft) error {
 		s.Handover = plan.Handover{}
 	}
 	listManifests(d)
-	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{d.planner.Helm.KeepMarks}})
+	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{d.planner.Helm.KeepMarks}}, nil)
 	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	d.plan.GuardedDeletions = findGuardedDeletions(ctx, d)
 	checkDeletions(ctx, d)

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -40,8 +39,10 @@ type Input struct {
 	Refused map[object.Ref]string
 	// Kept has recorded objects that aren't among Objects, and stay as they are.
 	Kept []object.Ref
-	// JobEnds has the ends of the Jobs that an undo restores. They don't run again.
-	JobEnds map[object.Ref]readiness.JobEnd
+	// KeepsEdits keeps the changes by others to the fields in which Objects and the record agree.
+	KeepsEdits bool
+	// RestoredHooks has those of Objects that belong to hooks, each as its hook wrote it last. No record lists them.
+	RestoredHooks map[object.Ref]state.Entry
 	// OnlyNamespace is set for a record with two installations. Objects outside this namespace aren't deleted.
 	OnlyNamespace string
 	// Hidden selects secret values of Objects that neither the rules nor the record may know.

@@ -66,7 +66,7 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 }
 
 func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
-	if planEndedJob(s, live) {
+	if !skipRestoredJob(s) && planEndedJob(s, live) {
 		return nil
 	}
 	if live != nil {
@@ -96,7 +96,7 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 func planExisting(ctx context.Context, s *subject) error {
 	stages := []step{
 		prepareDesired, findAdded, compareWithLive, planTakeover, checkNoSchemaNeeded, dryRunUpdate, keepAdmitted,
-		findOverwrittenAdded, removeAdded, decideOp, adjustOp, deleteLaterJob,
+		findOverwrittenAdded, removeAdded, decideOp, adjustOp, rerunLeftJob,
 	}
 	if s.planner.Helm != nil {
 		stages = helmStages()

@@ -62,6 +62,8 @@ type Planner struct {
 	Live map[object.Ref]*unstructured.Unstructured
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
 	CheckGeneratedSecrets, CheckNeededSecrets Check
+	// Spare is set if the run only deletes what it safely can. A refused deletion then leaves its object over.
+	Spare Spare
 	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
 	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
 	// ExplainUnprunable is that of handover.Planner.
@@ -83,6 +85,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := readLive(ctx, d); err != nil {
 		return nil, err
 	}
+	markLostAutoscalers(d)
 	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}
@@ -142,6 +145,7 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 		Masking:      old.Masking,
 		Past:         plan.Past{Awaited: old.Past.Awaited},
 		Handover:     old.Handover,
+		Hook:         plan.Hook{IsRestored: old.Hook.IsRestored},
 	}
 	if err := planObject(ctx, &s, live); err != nil {
 		return nil, err

@@ -45,6 +45,8 @@ type Policy struct {
 	deletion.Policy
 	// HandsOver plans the handovers of a run, see package handover. NoWait is set if the run doesn't wait until objects are ready.
 	HandsOver, NoWait bool
+	// DeletesGovernorsFirst is that of handover.Planner.
+	DeletesGovernorsFirst bool
 	// ChangeNamespace also deletes objects that -n moves, or that may belong to another environment.
 	ChangeNamespace bool
 	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By

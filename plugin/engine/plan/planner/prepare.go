@@ -29,6 +29,7 @@ func prepareSteps() []step {
 		revealStatus,       // a status in the files keeps or shows the live values
 		findIgnoredFields,  // rules exclude fields from the comparison
 		keepLiveValues,     // the fields that the steps above left to the cluster keep their values
+		keepHandEdits,      // a rollback keeps the drift that the undone revisions didn't touch
 		releaseHeadless,    // clusterIP: None has left the files (headless.go)
 		takeTrackingMarks,  // --adopt removes the marks of Flux and Argo CD
 		takeDeployedFields, // --adopt takes the remaining fields of the files from other deployers

@@ -144,6 +144,8 @@ func (s *subject) sendDerived(paths []fieldpath.Path, applied, desired any) {
 		inDesired = append(inDesired, fields.Edit{Path: p, To: fields.Some(desired)})
 		inApplied = append(inApplied, fields.Edit{Path: p, To: fields.Some(applied)})
 	}
-	c.sendAsNew = s.Request.Send
+	if c.sendAsNew == nil {
+		c.sendAsNew = s.Request.Send
+	}
 	s.edit(inDesired, inApplied)
 }

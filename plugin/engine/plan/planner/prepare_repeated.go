@@ -21,7 +21,7 @@ import (
 
 // dropRepeatedItems drops the repeated variables and ports that have no effect. If the live object has
 // them too, they stay until the Pod template changes, because their removal would restart the Pods.
-// Repeats with an effect can only stay in such an object. The server refuses them in any other.
+// Repeats with an effect can only stay in such an object, or return with a rollback. The server refuses them otherwise.
 func dropRepeatedItems(_ context.Context, s *subject) error {
 	c := s.comparison
 	inFiles := findRepeats(s.Ref, c.desired)
@@ -32,10 +32,12 @@ func dropRepeatedItems(_ context.Context, s *subject) error {
 	if len(inFiles)+len(inApplied) == 0 {
 		return nil
 	}
-	if len(findRepeats(s.Ref, c.live)) > 0 {
+	restoresRepeats := s.planner.Restores && len(removals(inFiles)) < len(inFiles)
+	if restoresRepeats || len(findRepeats(s.Ref, c.live)) > 0 {
 		changes := compare.NewIndex(compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings)
 		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(s.Ref))) && !s.planner.WriteUnchanged
 		c.sendsRepeats = (len(inFiles) > 0 && isSame) || len(removals(inFiles)) < len(inFiles)
+		s.Request.HasRepeats = restoresRepeats
 		inApplied = nil
 		if c.sendsRepeats {
 			return nil

@@ -35,6 +35,8 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 			edits := []fields.Edit{{Path: p, To: live}}
 			s.edit(edits, edits)
 		}
+	case s.losesAutoscaler:
+		c.autoscalerDeparted = true
 	case !s.scaled && !isOwnedByAutoscaler(c.ownership):
 		return leaveUnownedReplicas(ctx, s)
 	case s.scaled || object.Equal(desired.V, live.V):

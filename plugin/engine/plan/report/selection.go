@@ -73,9 +73,14 @@ func (r *Plan) Matches(s Selection) ([]bool, error) {
 func (s Selection) selects(o Object) bool {
 	return (len(s.Ops) == 0 || slices.Contains(s.Ops, o.Op)) &&
 		(len(s.Kinds) == 0 || slices.ContainsFunc(s.Kinds, o.isKind)) &&
-		(len(s.Names) == 0 || slices.ContainsFunc(s.Names, func(n string) bool { return matchesGlob(n, o.Name) })) &&
+		s.HasName(o.Name) &&
 		(s.Labels == nil || s.Labels.Matches(o.labelSet())) &&
 		(s.Filter == nil || s.Filter.matches(o))
+}
+
+// HasName reports whether the names of the selection let an object pass.
+func (s Selection) HasName(name string) bool {
+	return len(s.Names) == 0 || slices.ContainsFunc(s.Names, func(pattern string) bool { return matchesGlob(pattern, name) })
 }
 
 func (o Object) labelSet() labels.Set {

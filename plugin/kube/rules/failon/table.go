@@ -41,6 +41,8 @@ const (
 	StopOnWarning
 	// StopOnNote is for a check of ClassNote.
 	StopOnNote
+	// StopOnDanger only stops on the warnings that would make a repair worse than its cause.
+	StopOnDanger
 )
 
 // check is a row of the table.
@@ -91,6 +93,14 @@ func Default() (list List) {
 		if c.byDefault != StopNever {
 			list = append(list, word{name: c.name, byDefault: c.byDefault})
 		}
+	}
+	return list
+}
+
+// Dangers returns the first source of a rollback.
+func Dangers() (list List) {
+	for _, name := range ListNames(ClassEffect) {
+		list = append(list, word{name: name, byDefault: StopOnDanger})
 	}
 	return list
 }

@@ -1,0 +1,97 @@
+package rollback
+
+import (
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+// HookChange is a ConfigMap or a Secret that a hook has written since the destination.
+type HookChange struct {
+	// Earlier has no body if the content at the destination is unknown. Later is what the hook has written.
+	Earlier, Later state.Entry
+}
+
+// findHookChanges compares the lasting objects of hooks in a revision with those in the current one.
+func findHookChanges(past *history.History, number int) (changes []HookChange) {
+	earlier := past.FindLastingHooks(number)
+	later := past.FindLastingHooks(Timeline(past.Revisions).Current().Number)
+	for _, ref := range slices.SortedFunc(maps.Keys(later), object.CompareRefs) {
+		old := earlier[ref]
+		old.Ref = ref
+		if old.ContentHash != later[ref].ContentHash || old.ContentHash == history.UnknownContent {
+			changes = append(changes, HookChange{Earlier: old.Entry(past.Manifest), Later: later[ref].Entry(past.Manifest)})
+		}
+	}
+	return changes
+}
+
+// listReadHooks returns the changes of the objects that the Pods of the destination read.
+func (d Destination) listReadHooks() []HookChange {
+	if len(d.Hooks) == 0 {
+		return nil
+	}
+	read := sets.New[object.Ref]()
+	unchanged := slice.Reject(d.Record.Entries, func(e state.Entry) bool { return d.covers(e.Key.Ref()) })
+	for _, e := range slices.Concat(d.Entries, unchanged) {
+		if ref := e.Key.Ref(); kinds.IsWorkload(ref) && !isJob(ref) {
+			read.Insert(links.ListTargets(ref, e.LastApplied(), links.Link.IsContent)...)
+		}
+	}
+	for _, e := range slices.Concat(d.Entries, d.Record.Entries) { // it was no hook then, or is none now
+		read.Delete(e.Key.Ref())
+	}
+	return slice.Filter(d.Hooks, func(h HookChange) bool { return read.Has(h.Later.Key.Ref()) })
+}
+
+// restoreHook restores the values of a hook's object. It keeps the labels and annotations, which mark it as a hook.
+func (r *Restoration) restoreHook(h HookChange, live Live) {
+	ref := h.Later.Key.Ref()
+	switch {
+	case live.isMissing(): // the effects name it
+		return
+	case live.Err != nil:
+		r.leaveUndone(ref, "a hook has changed it, and it can't be read")
+		return
+	case !h.Earlier.HasBody():
+		r.leaveUndone(ref, "a hook has changed it, and its earlier content isn't stored")
+		return
+	}
+	withLiveMarks := func(e state.Entry) state.Entry {
+		meta := map[string]any{"name": ref.Name, "namespace": ref.Namespace}
+		for _, key := range []string{"labels", "annotations"} {
+			if marks := fields.MapAt(live.Body, "metadata", key); len(marks) > 0 {
+				meta[key] = marks
+			}
+		}
+		if e.Body != nil {
+			e.Body = fields.Copy(e.Body)
+			e.Body["metadata"] = meta
+		}
+		return e
+	}
+	later := withLiveMarks(h.Later)
+	r.Hooks[ref] = later
+	r.restoreValues(withLiveMarks(h.Earlier), later.Body, live)
+}
+
+// DescribeLiveHook returns the change that a hook is going to make to a live object.
+func DescribeLiveHook(manifest string, hook history.Hook, live map[string]any, files mask.Hasher) HookChange {
+	later := hook.Entry(manifest)
+	body := object.StripServerFields(live)
+	hasher := hideAlso(files, mask.HidePaths(hook.Ref, hook.Outlines.Exclude(hook.Hidden)))
+	earlier, _ := describeEarlier(&plan.Object{Key: later.Key, Ref: hook.Ref, Desired: object.Object{Body: body}}, hasher)
+	earlier.Key = later.Key
+	return HookChange{Earlier: earlier, Later: later}
+}

@@ -1,0 +1,56 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// keepHandEdits leaves a field that only others have changed, if a rollback has nothing to undo there. The record still gets
+// the desired value, so the edit stays drift.
+func keepHandEdits(_ context.Context, s *subject) error {
+	c := s.comparison
+	if !s.keepsEdits || c.applied == nil {
+		return nil
+	}
+	excluded := append(rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live), c.policy.Excluded...)
+	var omissions, liveValues []fields.Edit
+	for _, f := range compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, excluded).Findings {
+		path := f.Unit()
+		isKnown := slices.ContainsFunc(s.Diff.KeptEdits, path.Equals)
+		if isKnown || !s.isHandEdit(f) {
+			continue
+		}
+		s.Diff.KeptEdits = append(s.Diff.KeptEdits, path)
+		c.leftBecause = append(c.leftBecause, leftField{path, "the undone revisions didn't change it"})
+		omissions = append(omissions, fields.Edit{Path: path})
+		liveValues = append(liveValues, fields.Edit{Path: path, To: c.finder.Lookup(c.live, path)})
+	}
+	if len(omissions) == 0 {
+		return nil
+	}
+	c.sendAsNew = fields.Apply(s.Request.Send, liveValues)
+	s.edit(omissions, omissions) // sending the live value would make this tool its owner
+	return nil
+}
+
+// isHandEdit reports whether a finding is drift that a rollback keeps. Secret values have rules of their own.
+func (s *subject) isHandEdit(f compare.Finding) bool {
+	c := s.comparison
+	isOurs := len(c.ownership.Filter(f, c.ownership.IsOurs)) > 0
+	isScaled := c.autoscalerDeparted && f.Path.Equals(replicasPath())
+	if judge(f, c.ownership) != plan.VerdictDrift || f.Order || isOurs || isScaled || c.isOwnWrite(f) {
+		return false
+	}
+	if s.Ref.GroupKind() == kinds.Secret {
+		return fields.AreRelated(f.Path, fields.Path([]string{"metadata"}))
+	}
+	return !object.HasScalar(fields.Lookup(s.entry.LastApplied(), f.Unit()).V, mask.IsKeyed)
+}
