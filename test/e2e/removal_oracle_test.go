@@ -47,6 +47,7 @@ func TestRemovalOracle(t *testing.T) {
 		u.compareContents(t, "the upgrade", installed[sides[1-i].namespace])
 		assert.Zero(t, u.tazuna(t, append([]string{"diff", "--refresh"}, files...)...).code, "the next run would write again")
 		u.succeeds(t, "rollback", u.namespace, "--to", "1", "--restore-secrets")
+		u.succeeds(t, "rollback", u.namespace, "--to", "1", "--kind", "Job") // otherwise Jobs stay
 		u.compareContents(t, "the rollback", installed[u.namespace])
 		u.end(t)
 	}

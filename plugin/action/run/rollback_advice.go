@@ -35,6 +35,9 @@ func (r *Rollback) suggestRetry() (commands, notes []string) {
 	if !isUseful {
 		return nil, nil
 	}
+	if slices.Contains(flags, "--prune") && !r.options.Plan.Prune {
+		notes = append(notes, "--prune also deletes the other new objects, except PVCs, volumes, Namespaces and CRDs.")
+	}
 	retry := rollback.Command{Manifests: r.manifests, Flags: flags}
 	if slices.ContainsFunc(p.compared.Plan.Objects, func(o *plan.Object) bool { return o.Remedy == plan.RemoveAdded }) {
 		notes = append(notes, p.compared.describeAdded())

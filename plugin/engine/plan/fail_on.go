@@ -10,6 +10,9 @@ import (
 // AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
 const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
 
+// AcceptSecondWriter is the value of AcceptAnnotation with which a Deployment keeps its rolling update in a rollback.
+const AcceptSecondWriter = "second-writer"
+
 // Accept returns the findings with the exceptions of --fail-on applied. An accepted remark is no warning any more, and
 // becomes a caution. An effect keeps its severity.
 func (list Findings) Accept(failOn failon.List) Findings {

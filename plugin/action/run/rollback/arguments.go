@@ -52,7 +52,8 @@ func isFlag(text string) bool {
 func (l argumentList) findLive(i int, recorded any, live any) any {
 	other, _ := live.([]any)
 	now := argumentList{items: other}
-	flag, outline := l.findFlag(i), l.readOutline(i)
+	flag := l.findFlag(i)
+	outline := l.readOutline(i)
 	var matches []any
 	for j, item := range other {
 		text, isText := item.(string)
@@ -97,6 +98,7 @@ func wasHashed(recorded any, live []any, i int) bool {
 // fitsOutline reports whether a text only differs from an outline in its passwords.
 func fitsOutline(text, outline string) bool {
 	parts := strings.Split(outline, mask.Hidden)
-	first, last := parts[0], parts[len(parts)-1]
+	first := parts[0]
+	last := parts[len(parts)-1]
 	return first+last != "" && strings.HasPrefix(text, first) && strings.HasSuffix(text[len(first):], last)
 }

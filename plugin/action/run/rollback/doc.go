@@ -18,7 +18,7 @@
 //
 //	plan ─ RetainClaims ─► StatefulSets that keep their claims            scaled_claims.go
 //	plan ─ StopWritersFirst ─► Deployments with the strategy Recreate     single_writer.go
-//	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go
+//	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go, rotations_keep.go
 //	destinations, plan ─ NewObjects ─► the later objects that stay        new_objects.go
 //	plan ─ Announce, Check ─► notes and refusals of the command           review.go
 //	plan ─ Start.Review, Start.Report ─► the changes that --atomic keeps  start_review.go

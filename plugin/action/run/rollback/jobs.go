@@ -32,6 +32,7 @@ type job struct {
 	ref          object.Ref
 	earlier, now state.Entry
 	live         Live
+	isReplaced   bool
 }
 
 // leftJob is the decision about a Job.
@@ -54,7 +55,7 @@ func (d Destination) listJobs(live map[object.Ref]Live) (jobs []job) {
 			continue
 		}
 		seen.Insert(ref)
-		j := job{ref: ref, live: live[ref]}
+		j := job{ref: ref, live: live[ref], isReplaced: slices.Contains(d.Replaced, ref)}
 		j.earlier, _ = earlier.Find(ref)
 		j.now, _ = d.Record.Find(ref)
 		if j.isRecorded() || !slices.Contains(d.Leftover, ref) {
@@ -67,7 +68,7 @@ func (d Destination) listJobs(live map[object.Ref]Live) (jobs []job) {
 // ListPendingJobs returns the live Jobs of later revisions whose status shows no Pod that has run.
 func (d Destination) ListPendingJobs(live map[object.Ref]Live) (pending []map[string]any) {
 	for _, j := range d.listJobs(live) {
-		if j.isLater() && readiness.MayBeUnstarted(j.live.Body) {
+		if j.isRunning() && readiness.MayBeUnstarted(j.live.Body) {
 			pending = append(pending, j.live.Body)
 		}
 	}
@@ -88,11 +89,12 @@ func (j job) isLater() bool {
 	return j.live.Body != nil && j.isRecorded() && (j.hasOtherContent() || (j.now.UID != "" && j.now.UID != uid))
 }
 
-// isRunning is false for a Job that a later run has only relabelled.
+// isRunning is false for a Job that a later run has only updated in place.
 func (j job) isRunning() bool {
-	earlierSpec := j.earlier.LastApplied()["spec"]
-	isRelabelled := j.hasOtherContent() && earlierSpec != nil && object.Equal(earlierSpec, j.now.LastApplied()["spec"])
-	return j.isLater() && !isRelabelled && !readiness.HasFinished(j.live.Body) && !readiness.IsFailedJob(j.live.Body)
+	readContainers := func(e state.Entry) any { return kinds.PodSpec(j.ref, e.LastApplied())["containers"] }
+	hasSameContainers := j.earlier.HasBody() && object.Equal(readContainers(j.earlier), readContainers(j.now))
+	isUpdated := j.hasOtherContent() && hasSameContainers && !j.isReplaced
+	return j.isLater() && !isUpdated && !readiness.HasFinished(j.live.Body) && !readiness.IsFailedJob(j.live.Body)
 }
 
 // findRanBefore returns the hash of the destination's Job, or "" if that Job has yet to succeed.

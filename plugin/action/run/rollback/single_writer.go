@@ -10,20 +10,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-// acceptsSecondWriter is the value of the annotation with which a Deployment keeps its rolling update.
-const acceptsSecondWriter = "second-writer"
-
 // StopWritersFirst gives the strategy Recreate to each Deployment whose rolling update would start a second writer on its
 // PVC. The record gets that strategy too, as with RetainClaims. It reports whether the plan has such a Deployment.
 func (r *Restoration) StopWritersFirst(p *plan.Plan, read Reader) (hasChanged bool) {
-	search := passwordSearch{plan: p, planned: indexObjects(p), read: read}
+	live := newVersions(p, read)
 	for _, o := range p.Objects {
-		i := r.findObject(o.Ref)
-		if o.Ref.GroupKind() != kinds.Deployment || o.Op != plan.OpUpdate || i < 0 || !overlapsOnePod(o) {
+		if o.Ref.GroupKind() != kinds.Deployment || o.Op != plan.OpUpdate || !overlapsOnePod(o) {
 			continue
 		}
-		claim := findWrittenClaim(o, search.before)
-		if claim == "" {
+		claim := findWrittenClaim(o, live.before)
+		i := r.findObject(o.Ref)
+		if claim == "" || i < 0 {
 			continue
 		}
 		strategy := fields.Path([]string{"spec", "strategy"})
@@ -40,7 +37,7 @@ func overlapsOnePod(o *plan.Object) bool {
 	after := o.PredictResult()
 	accepts := func(body map[string]any) bool {
 		types := fields.TextAt(body, "metadata", "annotations", plan.AcceptAnnotation)
-		return slices.Contains(strings.Fields(strings.ReplaceAll(types, ",", " ")), acceptsSecondWriter)
+		return slices.Contains(strings.Fields(strings.ReplaceAll(types, ",", " ")), plan.AcceptSecondWriter)
 	}
 	return o.RestartsPods() && !accepts(o.Live) && !accepts(after) &&
 		object.Field(o.Live, "spec", "replicas") == int64(1) && object.Field(after, "spec", "replicas") == int64(1) &&

@@ -262,7 +262,7 @@ func splitList(text string) []string {
 // CheckAnnotations returns a caution for each accepted type that doesn't exist.
 func CheckAnnotations(p *plan.Plan) plan.Findings {
 	var out plan.Findings
-	types := failon.ListNames(failon.ClassEffect)
+	types := append(failon.ListNames(failon.ClassEffect), plan.AcceptSecondWriter)
 	for _, o := range p.Objects {
 		for _, name := range readAccepted(o) {
 			if !slices.Contains(types, name) {

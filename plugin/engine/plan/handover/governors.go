@@ -22,8 +22,7 @@ func isAutoscaler(ref object.Ref) bool { return slices.Contains(links.ListScaler
 
 // planGovernors deletes each departing governor before the objects that it governs are written.
 func (s *search) planGovernors(ctx context.Context) error {
-	isWrite := func(o *plan.Object) bool { return o.Op.Writes() && o.Op != plan.OpAdopt && !o.IsRemovedFromFiles() }
-	writes := slice.Filter(s.plan.Objects, isWrite)
+	writes := slice.Filter(s.plan.Objects, isUnderway)
 	for _, old := range s.plan.Objects {
 		if !s.DeletesGovernorsFirst || old.Op != plan.OpDelete || old.Handover.IsCurrentHolder {
 			continue
@@ -37,12 +36,18 @@ func (s *search) planGovernors(ctx context.Context) error {
 		}
 		old.Handover.Governed = governed
 		old.Handover.ReturnsOnFailure = !s.Restores
-		old.AddFinding(plan.Note(plan.TypeOrder, "it is deleted first, before %s is written", governed[0].Ref.Brief()))
+		old.AddFinding(plan.Note(plan.TypeOrder, "it is deleted first, ahead of %s", governed[0].Ref.Brief()))
 	}
 	for _, o := range writes {
 		s.refuseIfGovernorStays(o)
 	}
 	return nil
+}
+
+// isUnderway reports whether the run changes a desired object, or goes on waiting for it.
+func isUnderway(o *plan.Object) bool {
+	isChanged := o.Op.Writes() && o.Op != plan.OpAdopt
+	return !o.IsRemovedFromFiles() && (isChanged || (o.Op == plan.OpNone && o.Past.Awaited))
 }
 
 // listGoverned returns the writes that must follow a deletion.

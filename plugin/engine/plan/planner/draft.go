@@ -197,7 +197,8 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	s.entry, s.recorded = in.findEntry(ref)
 	s.label = in.applySetID()
 	if last, isHook := in.RestoredHooks[ref]; isHook {
-		s.entry, s.recorded = last, true
+		s.entry = last
+		s.recorded = true
 		s.label = ""
 		s.Hook.IsRestored = true
 	}

@@ -1,0 +1,37 @@
+package rollback
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+)
+
+func TestPasswordsInAFile(t *testing.T) {
+	const kept, refused = "kept", "refused"
+	format := func(lines string) string {
+		return fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {app.yaml: %q}}", "host: db\n"+lines+"\n")
+	}
+	for name, c := range map[string]struct{ then, now, verdict, want string }{
+		"unchanged":     {"password: Old7x2Kq94", "port: 1\npassword: Old7x2Kq94", "", "password: Old7x2Kq94"},
+		"removed":       {"password: Old7x2Kq94", "port: 1", "", "password: Old7x2Kq94"},
+		"added":         {"port: 1", "password: New3p8Lw61", "", "port: 1"},
+		"rotated":       {"password: Old7x2Kq94", "port: 1\npassword: New3p8Lw61", kept, "password: New3p8Lw61"},
+		"renamed":       {"password: Old7x2Kq94", "dbPassword: New3p8Lw61", refused, ""},
+		"quoted since":  {"password: Old7x2Kq94", `password: "New3p8: Lw61"`, refused, ""},
+		"two of a name": {"password: Old7x2Kq94", "password: New3p8Lw61\npassword: Third5r9Hn27", refused, ""},
+	} {
+		r := newDestination(entries(t, format(c.then)), entries(t, format(c.now))).Restore(nil)
+		o := &plan.Object{Ref: r.Objects[0].Ref(), Op: plan.OpUpdate, Desired: r.Objects[0], Live: body(t, format(c.now))}
+		o.Diff.After = o.Desired.Body
+		p := &plan.Plan{Objects: []*plan.Object{o}}
+		assert.Equal(t, c.verdict != "", r.KeepPasswords(p, nil), name)
+		assert.Equal(t, c.verdict != "", r.Check(p, false) != nil, name)
+		assert.Equal(t, c.verdict == refused, r.Check(p, true) != nil, name)
+		if c.want != "" {
+			assert.Equal(t, body(t, format(c.want))["data"], r.Objects[0].Body["data"], name)
+		}
+	}
+}
