@@ -122,7 +122,7 @@ func (d DamagedEntry) String() string {
 }
 
 // hasDetails reports whether the bodies had the entry.
-func (e Entry) hasDetails() bool { return e.UID != "" || e.HasBody() }
+func (e Entry) hasDetails() bool { return e.UID != "" || e.HasBody() || e.RanBefore != "" }
 
 // sortEntries sorts by state key, and keeps the order of equal keys.
 func sortEntries(entries []Entry) {

@@ -47,8 +47,7 @@ func (m model) apply(s applyStep) (next model, refused bool) {
 		o := m[name]
 		rival := o.rival(s.manifests, w)
 		if rival != "" && !s.force {
-			refused = true
-			continue
+			return m, true // a run is accepted whole
 		}
 		if o.Value != w.value || !slices.Contains(o.Records, w.manifest) {
 			o.Value, o.Label = w.value, w.manifest
@@ -64,11 +63,11 @@ func (m model) apply(s applyStep) (next model, refused bool) {
 		case o.Release != "", slices.Contains(others, o.Label), s.prune && len(others) > 0:
 			o.Records = others
 			next[name] = o
-		case s.prune && !refused:
+		case s.prune:
 			delete(next, name)
 		}
 	}
-	return next, refused
+	return next, false
 }
 
 // rival returns the manifest outside a run that conflicts with a wish, or "". The last writer may

@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
@@ -80,14 +79,6 @@ func isRefused(event progress.Event) bool {
 	return event.Op.IsRefusal() || event.Type == progress.EventRefused
 }
 
-// listAnnouncedRefusals reads a dry run. A plan keeps the deletions that a refusal holds back, and has a note about them.
-func (e *episode) listAnnouncedRefusals(output string) []string {
-	holdsDeletions := strings.Contains(output, "no object is deleted")
-	return e.listObjects(output, func(event progress.Event) bool {
-		return isRefused(event) || (holdsDeletions && event.Op == plan.OpDelete)
-	})
-}
-
 // finish performs a run. Its exit code must be that of the model, and its dry run must have the same refusals.
 func (e *episode) finish(s applyStep, args []string) {
 	e.log("%s %+v", args[0], s)
@@ -98,7 +89,7 @@ func (e *episode) finish(s applyStep, args []string) {
 	e.log("%s", o.text)
 	require.Equal(e.t, map[bool]int{true: 3}[refused], o.code, "exit code")
 	require.Equal(e.t, o.code, dry.code, "exit code of the dry run: %s", dry.text)
-	announced := e.listAnnouncedRefusals(dry.text)
+	announced := e.listObjects(dry.text, isRefused)
 	require.Equal(e.t, refused, len(announced) > 0, "the dry run names a refusal")
 	require.Equal(e.t, e.listObjects(o.text, isRefused), announced, "refusals of the dry run")
 	e.model = next

@@ -33,10 +33,11 @@ rm chart/templates/banner.yaml
 release --image $web:1.6
 live web:1.6 deployment/web
 
-# Drift doesn't stop a rollback. The next commit doesn't undo it.
+# Drift doesn't stop a rollback, and stays. The next commit doesn't undo the rollback.
 kubectl scale deployment/web --replicas 2
 kubectl tazuna rollback web -e prod --yes
 live web:1.5 'configmap/banner deployment/web'
+kubectl scale deployment/web --current-replicas 2 --replicas 1
 edit chart/values.yaml s/60s/70s/
 exits 3 release --image $web:1.6
 live web:1.5 'configmap/banner deployment/web'

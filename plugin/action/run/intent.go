@@ -8,6 +8,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -35,6 +36,7 @@ func (compared *objectPlan) newIntent(m plan.Manifest) journal.Intent {
 	}
 	it := journal.NewIntent(compared.Plan, m, record, compared.set.hasher)
 	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
+	it.Revision.Settings.RanBefore = rollback.ListJobMarks(compared.Plan, m)
 	it.HasProvider = in.Authoritative
 	return it
 }

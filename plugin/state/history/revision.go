@@ -150,6 +150,8 @@ type Settings struct {
 	Replaced []object.Ref `json:"replaced,omitempty"`
 	// Hooks are those that the run had to run.
 	Hooks []Hook `json:"hooks,omitempty"`
+	// RanBefore has the marks of the entries, see state.Entry, by Ref.String. It is optional in format 5.
+	RanBefore map[string]string `json:"ranBefore,omitempty"`
 	// IsRejected is set if the server rejected the run before its first write, or if the run was killed before it stored
 	// its revision. The other settings are then those of the revision before.
 	IsRejected bool `json:"rejected,omitempty"`

@@ -77,6 +77,13 @@ func onlyAddsFields(earlier, now any, key string) bool {
 		})
 	case []any:
 		current, _ := now.([]any)
+		if key == "versions" { // a further version does no harm while the earlier one is still stored
+			find := matchItems(old, current)
+			current = nil
+			for i := range old {
+				current = append(current, find(i))
+			}
+		}
 		for i := range old {
 			if len(old) != len(current) || !onlyAddsFields(old[i], current[i], "") {
 				return false

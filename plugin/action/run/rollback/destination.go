@@ -78,6 +78,9 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 	if err != nil {
 		return Destination{}, err
 	}
+	for i, e := range entries {
+		entries[i].RanBefore = revision.Settings.RanBefore[e.Key.Ref().String()]
+	}
 	timeline := Timeline(past.Revisions)
 	if revision.Imported != "" { // it was made without these settings
 		now := timeline.Current().Settings

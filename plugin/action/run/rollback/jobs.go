@@ -109,13 +109,16 @@ func (j job) findRanBefore() string {
 // describeAbsent returns the entry for the destination's Job, which has run and doesn't exist. It may be nil.
 func (j job) describeAbsent() *state.Entry {
 	hash := j.findRanBefore()
-	if hash != j.earlier.ContentHash || !j.earlier.HasBody() {
+	if hash == "" {
 		return nil
 	}
-	e := j.earlier
-	return &state.Entry{
-		Key: e.Key, ContentHash: hash, RanBefore: hash, Order: e.Order, Body: e.LastApplied(), Hidden: e.Hidden, Outlines: e.Outlines,
+	e := &state.Entry{Key: j.earlier.Key, ContentHash: hash, RanBefore: hash, Order: j.earlier.Order}
+	if hash == j.earlier.ContentHash { // otherwise an earlier rollback had left another Job in the destination
+		e.Body = j.earlier.LastApplied()
+		e.Hidden = j.earlier.Hidden
+		e.Outlines = j.earlier.Outlines
 	}
+	return e
 }
 
 // findEntry returns the entry of a Job that stays, or nil if the record needs no new one.
@@ -185,6 +188,23 @@ func (r *Restoration) MarkJobs(p *plan.Plan) {
 			}
 		}
 	}
+}
+
+// ListJobMarks returns the values of state.Entry.RanBefore that a manifest has after a plan, for its revision.
+func ListJobMarks(p *plan.Plan, m plan.Manifest) map[string]string {
+	marks := map[string]string{}
+	for _, e := range slices.Concat(cmp.Or(m.Record, &state.Record{}).Entries, m.LeftJobs) {
+		if e.RanBefore == "" {
+			continue
+		}
+		isRecordedAgain := func(o *plan.Object) bool {
+			return o.Ref == e.Key.Ref() && !o.Strategy.Noop && o.Past.Earlier == nil
+		}
+		if !slices.ContainsFunc(p.Objects, isRecordedAgain) {
+			marks[e.Key.Ref().String()] = e.RanBefore
+		}
+	}
+	return marks
 }
 
 // describeJobs names the Jobs that stay as later revisions have left them.

@@ -223,7 +223,9 @@ func TestDefinitionThatOnlyAddsFields(t *testing.T) {
 		{"type: integer", "type: integer, maximum: 3"}:       false,
 		{"size:", "count:"}:                                  false,
 		{"type: object", "type: object, required: [size]"}:   false,
-		{"[{name: v1", "[{name: v2}, {name: v1"}:             false,
+		{"[{name: v1", "[{name: v2}, {name: v1"}:             true,
+		{"name: v1", "name: v2"}:                             false,
+		{"name: v1", "name: v1, storage: false"}:             false,
 	} {
 		now := strings.Replace(earlier, edit[0], edit[1], 1)
 		assert.Equal(t, want, onlyAddsFields(parse(earlier), parse(now), "spec"), now)

@@ -246,6 +246,8 @@ func (c Comparison) compareHashes(
 			if !rec.IsOfHelm {
 				o.Reason += "; the next apply creates it or drops it from the record"
 			}
+		case found.Object == nil && e.RanBefore == e.ContentHash:
+			continue
 		case found.Object == nil:
 			o.Status = Gone
 		default:
