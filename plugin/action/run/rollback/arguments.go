@@ -33,7 +33,7 @@ func (l argumentList) readOutline(i int) string {
 	return ""
 }
 
-// findFlag returns the flag of which an item has the value, or "".
+// findFlag returns the flag for the value in an item, or "".
 func (l argumentList) findFlag(i int) string {
 	if flag, _, hasValue := strings.Cut(l.readOutline(i), "="); hasValue && isFlag(flag) {
 		return flag + "="

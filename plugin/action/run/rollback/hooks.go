@@ -49,7 +49,7 @@ func (d Destination) listReadHooks() []HookChange {
 			read.Insert(links.ListTargets(ref, e.LastApplied(), links.Link.IsContent)...)
 		}
 	}
-	for _, e := range slices.Concat(d.Entries, d.Record.Entries) { // it was no hook then, or is none now
+	for _, e := range slices.Concat(d.Entries, d.Record.Entries) { // a recorded object needs no hook
 		read.Delete(e.Key.Ref())
 	}
 	return slice.Filter(d.Hooks, func(h HookChange) bool { return read.Has(h.Later.Key.Ref()) })
