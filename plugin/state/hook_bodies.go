@@ -3,6 +3,9 @@ package state
 import (
 	"bytes"
 	"compress/gzip"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"io"
@@ -82,4 +85,12 @@ func WithoutHookBodies(renderings []Rendering) []Rendering {
 		out[i].HookBodies = nil
 	}
 	return out
+}
+
+// HashHook returns an element of HookHashes for the JSON of a hook.
+func HashHook(key, text []byte) string {
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte("hook "))
+	mac.Write(text)
+	return hex.EncodeToString(mac.Sum(nil)[:16])
 }

@@ -64,6 +64,7 @@ func (c *choice) advance(set *manifestSet) (isFound bool, err error) {
 			return false, set.conn.suggestHistory(name, err)
 		}
 		destination.HashKey = set.hasher.Key
+		destination.AddUnstoredHooks(c.past)
 		destination.RestoresSecrets = c.own.RestoreSecrets
 		destination.DeletesClaims = c.policy.PruneProtected
 		destination.Jobs = rollback.JobChoices{

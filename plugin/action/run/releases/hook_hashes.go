@@ -2,9 +2,6 @@ package releases
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 
@@ -37,12 +34,7 @@ func (s Set) hashHook(h helm.Hook) string {
 	return s.hash(text)
 }
 
-func (s Set) hash(text []byte) string {
-	mac := hmac.New(sha256.New, s.Hasher.Key)
-	mac.Write([]byte("hook "))
-	mac.Write(text)
-	return hex.EncodeToString(mac.Sum(nil)[:16])
-}
+func (s Set) hash(text []byte) string { return state.HashHook(s.Hasher.Key, text) }
 
 // AddHookSamples sets the samples that need another rendering. A release whose hooks are all recorded
 // needs no such rendering.

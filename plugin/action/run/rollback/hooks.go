@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -37,6 +38,27 @@ func findHookChanges(past *history.History, number int) (changes []HookChange) {
 	return changes
 }
 
+// AddUnstoredHooks finds changes that no revision describes, since history.Hook is optional. It compares the hooks of the
+// record with the hashes of the revision, so call it after HashKey is set.
+func (d *Destination) AddUnstoredHooks(past *history.History) {
+	described := past.FindLastingHooks(Timeline(past.Revisions).Current().Number)
+	for _, now := range d.Record.Renderings {
+		then, _ := (&state.Record{Renderings: d.Settings.Renderings}).Rendering(now.Release, now.Namespace)
+		if then.Hooks == nil || now.Hooks == nil || sets.New(then.Hooks.Hashes...).HasAll(now.Hooks.Hashes...) {
+			continue
+		}
+		for _, stored := range now.UnpackHooks() {
+			hook := history.Hook{Ref: object.RefOf(stored.Body)}
+			hook.Ref.Namespace = cmp.Or(hook.Ref.Namespace, now.Namespace, d.Record.DefaultNamespace)
+			text, _ := object.EncodeJSON(stored.Body) // it was read from JSON
+			_, isDescribed := described[hook.Ref]
+			if !isDescribed && !slices.Contains(then.Hooks.Hashes, state.HashHook(d.HashKey, text)) {
+				d.Hooks = append(d.Hooks, HookChange{Later: hook.Entry(past.Manifest)})
+			}
+		}
+	}
+}
+
 // listReadHooks returns the changes of the objects that the Pods of the destination read.
 func (d Destination) listReadHooks() []HookChange {
 	if len(d.Hooks) == 0 {
@@ -65,7 +87,7 @@ func (r *Restoration) restoreHook(h HookChange, live Live) {
 		r.leaveUndone(ref, "a hook has changed it, and it can't be read")
 		return
 	case !h.Earlier.HasBody():
-		r.leaveUndone(ref, "a hook has changed it, and its earlier content isn't stored")
+		r.leaveUndone(ref, "a hook has written it since, and its earlier content isn't stored")
 		return
 	}
 	withLiveMarks := func(e state.Entry) state.Entry {
