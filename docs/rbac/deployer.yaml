@@ -32,6 +32,10 @@ rules:
 # For finding the PVCs of a custom resource. Without these permissions, its deletion needs --prune-protected.
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list]}
 - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+# For the other guards. Without these permissions, a run deletes a Secret that a CronJob needs, or the owner of a snapshot.
+- {apiGroups: [apps], resources: [daemonsets], verbs: [list]}
+- {apiGroups: [batch], resources: [cronjobs, jobs], verbs: [list]}
+- {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [list]}
 # For explaining a failed rollout. Without these permissions, the explanation is shorter.
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log], verbs: [get]}

@@ -92,3 +92,14 @@ func TestPackagesTroubleshooting(t *testing.T) {
 	failingReplay := []string{"--bundle ./chat", "--bundle packages/chat" + exitsWithOne}
 	w.follow(t, reader{prepare: "./delete-files", patience: patienceOfPackages, fill: failingReplay}, readPackagesPage(t, "debug.md"))
 }
+
+func TestAScriptRunsTheRecipeForAPassword(t *testing.T) {
+	page, err := os.ReadFile("../../docs/packages/write.md")
+	require.NoError(t, err)
+	script, err := os.ReadFile("testdata/script/packages-runtime/packages-keep-passwords.txtar")
+	require.NoError(t, err)
+	_, recipe, _ := strings.Cut(string(script), "-- shop/templates/recipe.yaml --\n")
+	recipe, _, _ = strings.Cut(recipe, "\n-- ")
+	require.Contains(t, recipe, "randAlphaNum")
+	require.Contains(t, string(page), recipe)
+}

@@ -11,6 +11,7 @@
 //	TAZUNA_NODE_PLUGIN      this build of the plugin as the entry point, without a shell
 //	TAZUNA_NODE_PLUGIN_SH   the same with BusyBox
 //	TAZUNA_NODE_TRAEFIK     Traefik 3.1 or later as the entry point
+//	TAZUNA_NODE_POSTGRES    PostgreSQL and a shell on the PATH, and a user with the ID 70
 //	TAZUNA_NODE_REGISTRY    where packages are pushed: http[s]://[LOGIN:PASSWORD@]HOST/PATH. This machine,
 //	                        the node and the Pods must reach it. With a login, pull Secrets are tested too
 //

@@ -32,9 +32,11 @@ mkdir "$dir/context"
 cp bin/kubectl-tazuna "$dir/context"
 push busybox:1 'FROM busybox:1' 'CMD ["httpd", "-f", "-p", "8080"]'
 push traefik:3 'FROM traefik:v3'
+push postgres:17 'FROM postgres:17-alpine'
 set -- 'COPY kubectl-tazuna /usr/local/bin/' 'USER 65532:65532' 'ENTRYPOINT ["/usr/local/bin/kubectl-tazuna"]'
 push tazuna:plain 'FROM scratch' "$@"
 push tazuna:sh 'FROM busybox:1' "$@"
 
 TAZUNA_NODE_BUSYBOX=$registry/busybox:1 TAZUNA_NODE_PLUGIN=$registry/tazuna:plain TAZUNA_NODE_PLUGIN_SH=$registry/tazuna:sh \
-	TAZUNA_NODE_TRAEFIK=$registry/traefik:3 TAZUNA_NODE_REGISTRY=http://$registry/packages make test-node
+	TAZUNA_NODE_TRAEFIK=$registry/traefik:3 TAZUNA_NODE_POSTGRES=$registry/postgres:17 \
+	TAZUNA_NODE_REGISTRY=http://$registry/packages make test-node

@@ -78,6 +78,13 @@ func (set *manifestSet) compare(
 	if err := set.conn.checkRecordNamespace(ctx, inputs); err != nil {
 		return nil, err
 	}
+	if settings.Prune && settings.PruneProtected && !settings.Restores {
+		withSecrets, err := set.conn.addKeptSecrets(ctx, inputs)
+		if err != nil {
+			return nil, err
+		}
+		inputs = withSecrets
+	}
 	result, err := settings.Plan(ctx, inputs)
 	if err != nil {
 		return nil, err

@@ -119,6 +119,9 @@ func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 	if err := f.images.check(f.conn.loaded, f.results, &f.set.remarks); err != nil {
 		return err
 	}
+	if err := f.releases().TakeBackSecrets(ctx); err != nil {
+		return err
+	}
 	f.keepInstallOnly()
 	go f.set.rules.Digest() // the planner needs it before its first request
 	if err := f.makeInputs(ctx, b.started); err != nil {

@@ -157,12 +157,14 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 	r := p.restoration
 	set.manifests = nil
 	hidden := r.MaskRules()
+	returned := sets.New(restorer.destination.Returned...)
 	for _, in := range restorer.manifests {
 		in.Objects = r.ListObjects(in.Manifest)
 		in.Kept = r.Kept
 		in.Refused = maps.Clone(r.Refused)
 		in.Hidden = hidden
 		in.RestoredHooks = r.Hooks
+		in.Returned = returned
 		in.KeepsEdits = !restorer.destination.IsCurrent
 		set.addInput(in, nil)
 	}

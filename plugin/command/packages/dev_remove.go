@@ -48,8 +48,21 @@ func (s *devSession) printRemainingClaims(ctx context.Context) {
 	if len(names) == 0 {
 		return
 	}
-	command := slices.Concat([]string{"delete", "pvc"}, names, []string{"-n", s.instance.Namespace})
-	s.env.Note("These PVCs stay in namespace %s: %s.\n"+
-		"The next start uses their data, but may generate new passwords. To delete the data:\n  %s",
-		s.instance.Namespace, strings.Join(names, ", "), s.env.Commands().Kubectl(command...))
+	secrets, err := s.claims.ListKeptSecrets(ctx)
+	if err != nil {
+		s.env.Note("note: not checked whether Secrets stay: %v", err)
+	}
+	text := "These PVCs stay in namespace " + s.instance.Namespace + ": " + strings.Join(names, ", ") + ".\n"
+	if len(secrets) > 0 {
+		text += "These Secrets stay with them: " + strings.Join(secrets, ", ") + ".\n"
+	}
+	command := slices.Concat([]string{"delete"}, withPrefix("pvc/", names), withPrefix("secret/", secrets), []string{"-n", s.instance.Namespace})
+	s.env.Note("%sThe next start uses their data. To delete it:\n  %s", text, s.env.Commands().Kubectl(command...))
+}
+
+func withPrefix(prefix string, names []string) (all []string) {
+	for _, name := range names {
+		all = append(all, prefix+name)
+	}
+	return all
 }

@@ -110,6 +110,8 @@ func (a attempt) perform() attemptReport {
 	switch a.step {
 	case stepDelete:
 		return a.deleteObject()
+	case stepFinalized:
+		return a.checkFinalized()
 	case stepFind:
 		return a.find()
 	case stepJoin:

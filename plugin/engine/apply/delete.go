@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -195,7 +196,8 @@ func (a attempt) propagation() metav1.DeletionPropagation {
 	if p := a.planned.Strategy.Propagation; p != "" {
 		return p
 	}
-	if readiness.IsUnfinishedJob(a.planned.Ref, a.planned.Live) { // its successor must not run beside its Pods
+	writesData := len(kinds.ListWrittenClaims(a.planned.Ref, a.planned.Live)) > 0
+	if writesData || readiness.IsUnfinishedJob(a.planned.Ref, a.planned.Live) { // its successor must not run beside its Pods
 		return metav1.DeletePropagationForeground
 	}
 	if p := a.exec.Policy.Propagation; p != "" {
@@ -252,6 +254,10 @@ func (r *run) handleDeleted(n *node) {
 		return
 	}
 	n.written = true
+	if len(n.planned.Loss.Finalized) > 0 && n.step != stepFinalized {
+		r.awaitFinalized(n)
+		return
+	}
 	n.ready = true
 	if n.exchange == nil { // a current holder stays in the record while it may be restored
 		r.removeEntry(n)

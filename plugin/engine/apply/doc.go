@@ -46,6 +46,8 @@
 //     also while the run stops. The current holder stays in its record until then (exchange.go).
 //   - A governor, such as a quota, is deleted before the objects that it governs are written. If the run fails,
 //     [Executor.Restore] creates it again (governors.go).
+//   - A deletion ends after the Pods that write to a PVC, and after the dependents that an operator of the run must finalize.
+//   - The Secrets that stay with a PVC get their mark before any deletion (kept_secrets.go).
 //   - A write whose answer was lost counts as written.
 //   - A run that can't go on names the steps that it holds back (stall.go).
 //   - No other write starts before the write-ahead was saved, after the context has ended, or while the

@@ -34,6 +34,7 @@ const (
 	stepWrite      step = iota
 	stepDelete          // a deletion, or the first half of a replacement
 	stepGone            // no request: wait for the end of the deletion
+	stepFinalized       // read the dependents of a deleted object
 	stepCreate          // the second half of a replacement
 	stepFind            // read an object that another user or a controller creates
 	stepJoin            // confirm an unchanged object that is new to its record

@@ -60,6 +60,9 @@ func (r *run) writeAhead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.markKeptSecrets(ctx); err != nil {
+		return err
+	}
 	stuck := r.findUnwritable()
 	for _, m := range r.plan.Manifests {
 		session := r.exec.Sessions[m.Name]
@@ -101,7 +104,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 	keys := map[string][]state.Key{}
 	for _, o := range r.plan.Objects {
 		writes := o.Op.Writes() && o.Op != plan.OpDelete && !o.Hook.IsRestored
-		if writes || o.Ownership.IsNewToRecord || (o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref]) {
+		if writes || o.Ownership.IsNewToRecord || (o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] && !o.Ownership.IsReturned) {
 			keys[o.Manifest] = append(keys[o.Manifest], o.Key)
 		}
 	}
@@ -113,6 +116,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 	ctx, cancel := newSaveContext(ctx)
 	defer cancel()
+	r.settleKeptSecrets(ctx)
 	hasRunFailed := slices.ContainsFunc(r.plan.Manifests, func(m plan.Manifest) bool { return !r.hasSucceeded(m.Name) })
 	if !hasRunFailed {
 		defer cluster.Start(r.exec.BesideSave)()
@@ -235,7 +239,11 @@ func (r *run) hasSucceeded(manifest string) bool {
 // setEntry sets an entry for the next save.
 func (r *run) setEntry(n *node, e *state.Entry) {
 	s := r.exec.Sessions[n.planned.Manifest]
-	if s != nil && e != nil && !n.planned.Hook.IsRestored {
+	switch {
+	case s == nil || e == nil || n.planned.Hook.IsRestored:
+	case n.planned.Ownership.IsReturned:
+		s.Removed(e.Key)
+	default:
 		e.Order = n.position
 		n.entry = e
 		s.Applied(*e)

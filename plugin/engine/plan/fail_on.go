@@ -2,16 +2,21 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 // AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
 const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
 
-// AcceptSecondWriter is the value of AcceptAnnotation with which a Deployment keeps its rolling update in a rollback.
-const AcceptSecondWriter = "second-writer"
+// ListAccepted returns the types in the AcceptAnnotation of an object.
+func ListAccepted(body map[string]any) []string {
+	text := fields.TextAt(body, "metadata", "annotations", AcceptAnnotation)
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
+}
 
 // Accept returns the findings with the exceptions of --fail-on applied. An accepted remark is no warning any more, and
 // becomes a caution. An effect keeps its severity.

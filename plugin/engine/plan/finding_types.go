@@ -3,6 +3,9 @@ package plan
 // RestartEffect is the type of the effects that restart or stop Pods. Package failon lists all types of effects.
 const RestartEffect = "restart"
 
+// SecondWriterEffect is the type of the effects that let two Pods write to one PVC.
+const SecondWriterEffect = "second-writer"
+
 // The types whose effects are never warnings.
 const (
 	StaleConfigEffect = "stale-config"

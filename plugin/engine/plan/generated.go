@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // GeneratedValue replaces a value that a chart generates again when a saved plan is applied.
@@ -70,6 +71,25 @@ func (o *Object) WithoutGenerated(body map[string]any) map[string]any {
 				body = fields.Set(body, at, GeneratedValue)
 			}
 		}
+	}
+	return body
+}
+
+// ListReplacedKeys returns the sorted keys of a Secret that have a value, and get another one. desired has no stringData.
+func ListReplacedKeys(live, desired map[string]any) []string {
+	data := fields.MapAt(live, "data")
+	return slice.Filter(fields.SortedKeys(data), func(key string) bool {
+		old := fields.TextAt(data, key)
+		next := fields.TextAt(desired, "data", key)
+		return old != "" && next != "" && next != old
+	})
+}
+
+// WithLiveKeys returns a copy of a desired Secret in which some keys have their live values.
+func WithLiveKeys(desired, live map[string]any, keys []string) map[string]any {
+	body := object.FoldStringData(desired)
+	for _, key := range keys {
+		body = fields.Set(body, fields.Path([]string{"data", key}), fields.TextAt(live, "data", key))
 	}
 	return body
 }

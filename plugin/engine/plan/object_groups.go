@@ -33,6 +33,8 @@ type Ownership struct {
 	FormerManagers []string
 	// IsNewToRecord is set for an unchanged object that its record lists for the first time.
 	IsNewToRecord bool
+	// IsReturned is set if a rollback undoes the takeover of the object. It stays, and leaves the record.
+	IsReturned bool
 	// TakenFrom has the records that tracked the object with other content before --force-conflicts.
 	TakenFrom []state.Address
 	// IsInOtherManifest is set if the object is refused because another manifest in the file has it.
@@ -89,8 +91,10 @@ type Loss struct {
 	ScaledClaims []object.Ref
 	// Contents has the data in a deleted Namespace or CustomResourceDefinition, also if a record lists it.
 	Contents Contents
-	// HasFinalizedObjects is set for a CRD that has left the files, if a controller must help to delete its objects.
+	// HasFinalizedObjects is set if a controller must help to delete the objects of a CRD, or those in Finalized.
 	HasFinalizedObjects bool
+	// Finalized are the dependents that outlast a custom resource until an operator of the run has finalized them.
+	Finalized []Dependent
 	// Owned are the objects of guarded kinds, such as Secrets, that go with the object because it owns them.
 	Owned []object.Ref
 	// EarlierStops are the objects whose Pods the run ends before it replaces this PVC.

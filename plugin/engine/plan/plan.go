@@ -79,6 +79,8 @@ type Manifest struct {
 	Gone []state.Key
 	// Kept has the reason for each object of Gone that a guard leaves in the cluster.
 	Kept map[object.Ref]string
+	// KeptSecrets has the Secrets that stay with PVCs, or that return from there.
+	KeptSecrets KeptSecrets
 	// LeftJobs are the new entries of the Jobs that a rollback leaves.
 	LeftJobs []state.Entry
 	// Moved counts the entries of Gone whose objects move to other manifests.

@@ -71,3 +71,6 @@ func (r *annotationReader) policies() []DeletePolicy {
 	}
 	return policies
 }
+
+// HookOfAnnotation is on every hook that this tool creates for a manifest. Its value is MANIFEST/RELEASE.
+const HookOfAnnotation = "tazuna.pepabo.com/hook-of"

@@ -1,10 +1,13 @@
 package readiness
 
 import (
+	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -38,6 +41,9 @@ func DeletionHolders(body map[string]any) string {
 		inner, _, _ := unstructured.NestedStringSlice(body, "spec", "finalizers")
 		holders = append(holders, inner...)
 		contents = namespaceContents(body)
+	}
+	if kinds.IsWorkload(object.RefOf(body)) && slices.Equal(holders, []string{metav1.FinalizerDeleteDependents}) {
+		return "its Pods are still stopping"
 	}
 	switch len(holders) {
 	case 0:

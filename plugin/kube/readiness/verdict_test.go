@@ -35,7 +35,7 @@ func TestOf(t *testing.T) {
 	const onDelete = "spec: {updateStrategy: {type: OnDelete}}\n"
 	unseen := waiting("its controller has not seen it yet")
 	dyingJob := "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a, deletionTimestamp: \"2026-01-01T00:00:00Z\", finalizers: [foregroundDeletion]}\n"
-	dyingJobVerdict := failed("it is being deleted (held by finalizer foregroundDeletion): apply again after its deletion")
+	dyingJobVerdict := failed("it is being deleted (its Pods are still stopping): apply again after its deletion")
 	for name, c := range map[string]struct {
 		text string
 		want Verdict

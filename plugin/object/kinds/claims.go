@@ -140,3 +140,35 @@ func findWrittenVolumes(pod map[string]any) map[string]bool {
 	}
 	return isWritten
 }
+
+// NewClaimRef identifies a PVC.
+func NewClaimRef(namespace, name string) object.Ref {
+	return object.Ref{Kind: PersistentVolumeClaim.Kind, Namespace: namespace, Name: name}
+}
+
+// IsBound reports whether a PVC has a volume. claim may be nil.
+func IsBound(claim map[string]any) bool { return fields.TextAt(claim, "spec", "volumeName") != "" }
+
+// ListWrittenClaims returns the PVCs that the Pods of a workload mount writable. body may be nil.
+func ListWrittenClaims(ref object.Ref, body map[string]any) (claims []object.Ref) {
+	for _, use := range ListClaimUses(ref, body) {
+		if use.Writes {
+			claims = append(claims, NewClaimRef(ref.Namespace, use.Name))
+		}
+	}
+	return claims
+}
+
+// IsRecreated reports whether the author of a workload has said that it can't run twice.
+func IsRecreated(workload map[string]any) bool {
+	return fields.TextAt(workload, "spec", "strategy", "type") == "Recreate"
+}
+
+// CountReplicas returns the number of Pods that a workload wants. It is 1 for a DaemonSet, and 0 for nil.
+func CountReplicas(workload map[string]any) int64 {
+	replicas, isSet := object.Field(workload, "spec", "replicas").(int64)
+	if !isSet && workload != nil {
+		return 1
+	}
+	return replicas
+}

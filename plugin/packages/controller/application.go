@@ -44,7 +44,7 @@ func (r *applications) Reconcile(ctx context.Context, request reconcile.Request)
 	app := &api.Application{}
 	err := r.client.Get(ctx, request.NamespacedName, app)
 	if apierrors.IsNotFound(err) {
-		return reconcile.Result{}, r.handleMissing(request.NamespacedName)
+		return reconcile.Result{}, r.handleMissing(ctx, request.NamespacedName)
 	}
 	if err != nil {
 		return reconcile.Result{}, fmt.Errorf("get Application %s: %w", request, err)
@@ -285,6 +285,10 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 	if err != nil {
 		return err
 	}
+	desired.KeepsData, err = isDefinitionDeleted(ctx, r.uncached)
+	if err != nil {
+		return err
+	}
 	done, err := r.runtime.Remove(desired)
 	if err != nil {
 		return fmt.Errorf("remove Application %s/%s: %w", app.Namespace, app.Name, err)
@@ -309,14 +313,18 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 
 // handleMissing handles an Application that no longer exists. If another user removed its
 // finalizer, its remaining objects are deleted here.
-func (r *applications) handleMissing(of types.NamespacedName) error {
+func (r *applications) handleMissing(ctx context.Context, of types.NamespacedName) error {
 	r.gauge.forget(of.Namespace, of.Name)
 	r.scans.forget(of)
 	name := api.InstanceName(of.Namespace, of.Name)
 	if _, known := r.store.Get(name); !known {
 		return nil
 	}
-	done, err := r.runtime.Remove(Desired{Namespace: of.Namespace, Name: of.Name})
+	keepsData, err := isDefinitionDeleted(ctx, r.uncached)
+	if err != nil {
+		return err
+	}
+	done, err := r.runtime.Remove(Desired{Namespace: of.Namespace, Name: of.Name, KeepsData: keepsData})
 	if err != nil {
 		return fmt.Errorf("delete the remaining objects of Application %s: %w", of, err)
 	}

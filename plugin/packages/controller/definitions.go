@@ -115,6 +115,18 @@ func readEstablished(ctx context.Context, c client.Client, name string) (bool, e
 	return isEstablished(crd.Object), nil
 }
 
+// isDefinitionDeleted reports whether Applications are deleted together with their CRD. No user has then chosen to
+// delete their data.
+func isDefinitionDeleted(ctx context.Context, c client.Reader) (bool, error) {
+	crd := &metav1.PartialObjectMetadata{}
+	crd.SetGroupVersionKind(kinds.CustomResourceDefinition.WithVersion("v1"))
+	err := c.Get(ctx, types.NamespacedName{Name: "applications." + api.Group}, crd)
+	if client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("check whether the CRD of Applications is deleted: %w", err)
+	}
+	return err != nil || crd.DeletionTimestamp != nil, nil
+}
+
 // isEstablished reports whether the server serves a definition. The conditions of a new
 // definition are null.
 func isEstablished(crd map[string]any) bool {

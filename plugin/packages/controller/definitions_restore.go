@@ -20,7 +20,7 @@ var ErrDefinitionGone = errors.New("the controller can't run without it. Create 
 
 // definitionRestorer restores CustomResourceDefinitions that are deleted while the controller runs.
 // Kubernetes deletes all objects of a kind together with its definition. Applications are
-// uninstalled in the normal way before that.
+// uninstalled before that, and keep their PVCs.
 type definitionRestorer struct {
 	// client reads from the API server, not from the cache.
 	client client.Client

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -30,9 +29,7 @@ type claimKeeper struct {
 	isFinal bool
 	// kept names the claims that Deckhouse would have deleted. dropped has those that the templates no longer have.
 	kept, dropped sets.Set[string]
-	// uninstalled has the objects of the release during an uninstall or a suspension.
-	uninstalled []object.Object
-	// warnings name the other objects that stay because of claims.
+	// warnings name the other objects that stay or change because of claims.
 	warnings []string
 }
 
@@ -97,11 +94,15 @@ func (k *claimKeeper) selectKept(ctx context.Context, names []string) (kept []st
 			}
 		case err != nil:
 			return nil, fmt.Errorf("check whether a PVC has data: %w", err)
-		case prune.HasKeepMark(claim.Object), isBound(claim) && !k.isFinal:
+		case mustStay(claim.Object, k.isFinal):
 			kept = append(kept, name)
 		}
 	}
 	return kept, nil
+}
+
+func mustStay(claim map[string]any, isFinal bool) bool {
+	return prune.HasKeepMark(claim) || (kinds.IsBound(claim) && !isFinal)
 }
 
 func (k *claimKeeper) warnAboutOwner(o *plan.Object) {
@@ -132,8 +133,4 @@ func isClaim(ref object.Ref) bool { return ref.GroupKind() == kinds.PersistentVo
 // declaresClaims reports whether an object is a claim, or creates some from a template.
 func declaresClaims(o object.Object) bool {
 	return isClaim(o.Ref()) || len(kinds.ListClaimPrefixes(o.Body)) > 0
-}
-
-func isBound(claim *unstructured.Unstructured) bool {
-	return fields.TextAt(claim.Object, "spec", "volumeName") != ""
 }

@@ -206,11 +206,11 @@ const password = "---\n{apiVersion: v1, kind: Secret, metadata: {name: password}
 func TestASuspensionKeepsTheSecretsOfAReleaseWithClaims(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		objects string
-		isKept  bool
+		objects                     string
+		isKept, outlivesApplication bool
 	}{
 		"a claim":          {objects: newClaim("files", ""), isKept: true},
-		"a retained claim": {objects: retainWhenDeleted(newDatabase(1)), isKept: true},
+		"a retained claim": {objects: retainWhenDeleted(newDatabase(1)), isKept: true, outlivesApplication: true},
 		"no claim":         {objects: config},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -220,7 +220,7 @@ func TestASuspensionKeepsTheSecretsOfAReleaseWithClaims(t *testing.T) {
 			w.suspend()
 			assert.Equal(t, test.isKept, w.get("v1", "Secret", "password") != nil)
 			w.uninstall()
-			assert.Nil(t, w.get("v1", "Secret", "password"))
+			assert.Equal(t, test.outlivesApplication, w.get("v1", "Secret", "password") != nil)
 		})
 	}
 }
@@ -237,7 +237,8 @@ func TestAKeptSecretReturnsToTheRelease(t *testing.T) {
 	assert.Equal(t, uid, w.get("v1", "Secret", "password").GetUID())
 
 	w.suspend()
-	w.make(fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: copy, labels: {%s: %q}, annotations: {%s}}}", keptSecretLabel, uid, w.marks()), "kubectl")
+	w.make(fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: copy, labels: {%s: %q}, annotations: {tazuna.pepabo.com/kept-for: %s.shop, %s}}}",
+		plan.KeptLabel, uid, w.ns, w.marks()), "kubectl")
 	w.upgrade(config)
 	w.uninstall()
 	assert.Nil(t, w.get("v1", "Secret", "password"), "the version after the suspension lacks it")

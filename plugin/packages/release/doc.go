@@ -10,9 +10,12 @@
 //	    ├ render as the last revision, and compare        mode.go, unchanged.go
 //	    ├ Decide: is an upgrade necessary?                decide.go
 //	    ├ render as the next revision                     mode.go, install_only.go
+//	    │   with the passwords of an earlier installation kept_secrets.go
 //	    ├ arrange: assign objects to stages               arrange.go
 //	    ├ one plan per stage (planner.Planner)               stage.go, order.go
 //	    │   without the deletions of bound claims         claim_keeper.go, scaled_claims.go, detach_claims.go
+//	    │   with one writer on each claim                 single_writer.go
+//	    │   with warnings about new passwords             replaced_passwords.go
 //	    ├ Request.Begun gets the plans as one             joined_plan.go
 //	    ├ write revision N+1 as pending
 //	    ├ one run per stage (apply.Executor)  ──events──→ api.Tracking ──→ Request.Progress
@@ -22,7 +25,7 @@
 //	Service.Uninstall: run delete hooks, delete the objects and wait for their deletion,
 //	run the remaining hooks, delete the kept claims and the record
 //
-//	Service.Suspend: the same, but bound claims stay, and with claims the Secrets too (kept_secrets.go)
+//	Service.Suspend: the same, but bound claims stay
 //
 //	Service.Restore: create the missing objects of the installed revision, from the record
 //
@@ -62,6 +65,7 @@
 //   - Only Uninstall deletes a bound claim, and never one with a keep mark. Every stage passes a claimKeeper.
 //   - If no revision lists a kept claim, the annotations of the release identify it (unlisted_claims.go).
 //     Hooks and the claims of an operator don't get them. A template with "whenDeleted: Retain" removes them.
+//   - Package deletion keeps the Secrets of each action that leaves a bound claim behind. Uninstall deletes them with their last claim.
 //   - An upgrade keeps the claims and Secrets that only an installation renders.
 //   - The record is deleted last, after all objects are deleted.
 //   - An uninstall never deletes hooks, objects with shared ownership, or objects that a

@@ -4,59 +4,153 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// keptSecretLabel marks a Secret that a suspension has kept. Its value is the Secret's UID, so a user's copy doesn't count.
-const keptSecretLabel = "packages.tazuna.pepabo.com/kept"
-
-// keepSecrets takes the deletions of Secrets out of the suspension of a release with claims. A Secret may have the
-// only copy of the password for their data.
-func (k *claimKeeper) keepSecrets(st *stage) {
-	hasClaims := len(k.kept) > 0 || slices.ContainsFunc(k.uninstalled, declaresClaims)
-	if k.isFinal || !hasClaims {
-		return
-	}
-	deletesSecret := func(o *plan.Object) bool { return o.Op == plan.OpDelete && o.Ref.GroupKind() == kinds.Secret }
-	st.keptSecrets = slice.Filter(st.plan.Objects, deletesSecret)
-	st.plan.Objects = slice.Reject(st.plan.Objects, deletesSecret)
-}
-
-// markKeptSecrets lets the deletion of the Application find the kept Secrets of a stage, since no revision will list them.
-func (s *Service) markKeptSecrets(ctx context.Context, st *stage) error {
-	for _, o := range st.keptSecrets {
-		patch := fmt.Appendf(nil, `{"metadata":{"labels":{%q:%q}}}`, keptSecretLabel, fields.TextAt(o.Live, "metadata", "uid"))
-		_, err := s.Cluster.Patch(ctx, newCoreMapping(kinds.Secret.Kind), o.Ref.Namespace, o.Ref.Name, types.MergePatchType, patch, cluster.WriteOptions{})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("mark %s as kept: %w", o.Ref.Brief(), err)
-		}
-	}
-	return nil
-}
-
-// findKeptSecrets returns entries for the Secrets that a suspension has kept, and that still belong to the release.
+// findKeptSecrets returns entries for the Secrets that have stayed with claims, and that still belong to the release.
+// The plan keeps each one again if one of its claims stays.
 func (s *Service) findKeptSecrets(ctx context.Context, id identity) (entries []listedObject, _ error) {
-	options := cluster.ListOptions{Namespace: id.namespace, LabelSelector: keptSecretLabel}
-	secrets, err := s.Cluster.List(ctx, newCoreMapping(kinds.Secret.Kind), options)
+	if err := s.migrateKeptSecrets(ctx, id); err != nil {
+		return nil, fmt.Errorf("mark the kept Secrets: %w", err)
+	}
+	secrets, err := planner.ListKeptSecrets(ctx, s.Cluster, id.name, id.namespace)
 	if err != nil {
 		return nil, fmt.Errorf("list the kept Secrets: %w", err)
 	}
 	for _, u := range secrets {
-		isOriginal := u.GetLabels()[keptSecretLabel] == string(u.GetUID())
-		if isOriginal && id.has(u) && !prune.HasKeepMark(u.Object) {
+		if id.has(u) {
 			key := state.Key{Manifest: id.name, Version: "v1", Kind: kinds.Secret.Kind, Namespace: id.namespace, Name: u.GetName()}
 			entries = append(entries, listedObject{Entry: state.Entry{Key: key}})
 		}
 	}
 	return entries, nil
+}
+
+// suspendedLabel is the mark that format 5 may have in place of a plan.KeptMark. It has the Secret's UID, and names no claim.
+const suspendedLabel = "packages.tazuna.pepabo.com/kept"
+
+// migrateKeptSecrets gives the Secrets with suspendedLabel a mark that names all claims of the application.
+func (s *Service) migrateKeptSecrets(ctx context.Context, id identity) error {
+	options := cluster.ListOptions{Namespace: id.namespace, LabelSelector: suspendedLabel + ",!" + plan.KeptLabel, MetadataOnly: true}
+	old, err := s.Cluster.List(ctx, secrets(), options)
+	if err != nil || len(old) == 0 {
+		return err
+	}
+	claims, err := s.listClaims(ctx, id)
+	if err != nil {
+		return err
+	}
+	mark := plan.KeptMark{Manifest: id.name}
+	for _, claim := range claims {
+		if claim.GetLabels()[api.LabelInstance] == id.instance || strings.Contains(claim.GetName(), "-d8a-"+id.instance+"-") {
+			mark.Claims = append(mark.Claims, kinds.NewClaimRef(id.namespace, claim.GetName()))
+		}
+	}
+	for _, u := range old {
+		if !id.has(u) {
+			continue
+		}
+		mark.UID = types.UID(u.GetLabels()[suspendedLabel])
+		_, err := s.Cluster.Patch(ctx, secrets(), id.namespace, u.GetName(), types.MergePatchType, mark.Patch(), cluster.WriteOptions{})
+		if err != nil && !apierrors.IsNotFound(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeBackSecrets gives the Secrets of an earlier installation their live values in place of those that templates
+// generate. Each live Secret counts for an installation, since its failed first try may have replaced a hook with its mark.
+func (u *upgrade) takeBackSecrets(ctx context.Context) error {
+	rendered := indexSecrets(u.Objects, u.Hooks)
+	if len(rendered) == 0 {
+		return nil
+	}
+	options := cluster.ListOptions{Namespace: u.Namespace, LabelSelector: api.LabelInstance + "=" + u.Instance}
+	if u.action() != nelm.Install {
+		options.LabelSelector += "," + plan.KeptLabel
+	}
+	live, err := u.Cluster.List(ctx, secrets(), options)
+	if err != nil {
+		return fmt.Errorf("list the Secrets of an earlier installation: %w", err)
+	}
+	kept := map[string]map[string]any{}
+	for _, secret := range live {
+		keys, err := u.findGeneratedKeys(ctx, secret, rendered[secret.GetName()])
+		if err != nil {
+			return err
+		}
+		if len(keys) > 0 {
+			kept[secret.GetName()] = plan.WithLiveKeys(rendered[secret.GetName()], secret.Object, keys)
+		}
+	}
+	if len(kept) == 0 {
+		return nil
+	}
+	u.replaceSecrets(kept)
+	u.checksum, err = u.Checksum()
+	return err
+}
+
+// findGeneratedKeys returns the keys whose live values the templates replace by others in each rendering.
+func (u *upgrade) findGeneratedKeys(ctx context.Context, live *unstructured.Unstructured, desired map[string]any) ([]string, error) {
+	keys := u.listReplacedPasswords(live.Object, desired)
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	if u.secondSecrets == nil {
+		again, err := u.render(ctx, u.outcome.Mode)
+		if err != nil {
+			return nil, err
+		}
+		u.secondSecrets = indexSecrets(again.Objects, again.Hooks)
+	}
+	differing := plan.ListReplacedKeys(desired, u.secondSecrets[live.GetName()])
+	return slices.DeleteFunc(keys, func(key string) bool { return !slices.Contains(differing, key) }), nil
+}
+
+// replaceSecrets sets the bodies of some Secrets by their names. The lists belong to the caller, so it copies them.
+func (u *upgrade) replaceSecrets(bodies map[string]map[string]any) {
+	replace := func(o *object.Object) {
+		if body := bodies[o.Name()]; body != nil && object.IsSecret(o.Body) {
+			o.Body = body
+		}
+	}
+	u.Objects = slices.Clone(u.Objects)
+	for i := range u.Objects {
+		replace(&u.Objects[i])
+	}
+	u.Hooks = slices.Clone(u.Hooks)
+	for i := range u.Hooks {
+		replace(&u.Hooks[i].Object)
+	}
+}
+
+// indexSecrets returns the rendered Secrets by name, without stringData.
+func indexSecrets(objects []object.Object, hooks []helm.Hook) map[string]map[string]any {
+	index := map[string]map[string]any{}
+	objects = slices.Clone(objects)
+	for _, h := range hooks {
+		objects = append(objects, h.Object)
+	}
+	for _, o := range objects {
+		if object.IsSecret(o.Body) {
+			index[o.Name()] = object.FoldStringData(o.Body)
+		}
+	}
+	return index
 }

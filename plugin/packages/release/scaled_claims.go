@@ -30,15 +30,7 @@ func (u *upgrade) retainScaledClaims(ctx context.Context, st *stage, parts []par
 		hasChanged = true
 		u.keeper.kept.Insert(claims...)
 		u.keeper.dropped.Insert(claims...)
-		i := slices.IndexFunc(parts, func(p part) bool { return p.object.Ref() == o.Ref })
-		parts[i].object = kinds.WithRetainedClaims(parts[i].object)
-		// The release records the same value, which would otherwise be drift. The slice belongs to the caller.
-		u.Objects = slices.Clone(u.Objects)
-		for i, recorded := range u.Objects {
-			if recorded.Name() == o.Ref.Name && recorded.Ref().GroupKind() == o.Ref.GroupKind() {
-				u.Objects[i] = kinds.WithRetainedClaims(recorded)
-			}
-		}
+		u.rewrite(parts, o.Ref, kinds.WithRetainedClaims)
 	}
 	return hasChanged, nil
 }

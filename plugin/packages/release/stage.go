@@ -32,8 +32,8 @@ type stage struct {
 	removesAdded bool
 	// detached are the StatefulSets that give up their claims before the stage runs.
 	detached []*plan.Object
-	// keptSecrets are the deletions that a suspension has taken out of the plan.
-	keptSecrets []*plan.Object
+	// isFinal is that of the claimKeeper that the stage will pass.
+	isFinal bool
 }
 
 // newPolicy returns the policy for planning a release.
@@ -45,6 +45,7 @@ func newPolicy(id identity, st *stage) planner.Policy {
 	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Actor = plan.Controller
 	p.Guards = append(id.ownerGuards(), prune.DefaultAnnotations())
+	p.SparesClaim = func(claim map[string]any) bool { return mustStay(claim, st.isFinal) }
 	p.Strategies = nelm.Strategies(st.rules)
 	p.Foreign = func(o *plan.Object) string { return id.explainForeign(o, st.rules[o.Ref]) }
 	return p
@@ -53,14 +54,13 @@ func newPolicy(id identity, st *stage) planner.Policy {
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
 func (k *claimKeeper) planStage(ctx context.Context, name nelm.Stage, parts []part, entries []state.Entry) (*stage, error) {
-	st, planErr, err := k.compareStage(ctx, k.id, stage{name: name}, parts, entries)
+	st, planErr, err := k.compareStage(ctx, k.id, stage{name: name, isFinal: k.isFinal}, parts, entries)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := k.spare(ctx, st); err != nil {
 		return nil, err
 	}
-	k.keepSecrets(st)
 	return st, st.orderOrRefuse(planErr)
 }
 

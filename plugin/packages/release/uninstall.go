@@ -65,7 +65,6 @@ func (r *runner) uninstall(ctx context.Context, rec *record) error {
 		return err
 	}
 	revisions := possiblyLive(rec.revisions) // startUninstall changes the status, which shows the deployed revision
-	r.keeper.uninstalled = listObjects(revisions)
 	hooks, err := r.startUninstall(ctx, rec)
 	if err != nil {
 		return err
@@ -179,8 +178,10 @@ func (r *runner) planAndRun(ctx context.Context, name nelm.Stage, parts []part, 
 	if err != nil {
 		return err
 	}
-	if err := r.markKeptSecrets(ctx, st); err != nil {
-		return err
+	for _, m := range st.plan.Manifests {
+		if len(m.KeptSecrets.Secrets) > 0 {
+			r.keeper.warnings = append(r.keeper.warnings, m.KeptSecrets.Note.Message)
+		}
 	}
 	return r.runStage(ctx, 0, st)
 }

@@ -33,7 +33,7 @@ func (u *upgrade) findUnusedClaims(ctx context.Context, stages []*stage) (findin
 	for _, claim := range claims {
 		name := claim.GetName()
 		isDropped := names.Has(name) || prefixes.Has(kinds.TrimOrdinal(name))
-		if isDropped && isBound(claim) && !ignored.Has(name) {
+		if isDropped && kinds.IsBound(claim.Object) && !ignored.Has(name) {
 			findings.Add(u.warnAboutUnused(name))
 		}
 	}

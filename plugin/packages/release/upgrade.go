@@ -77,6 +77,8 @@ type upgrade struct {
 	keeper *claimKeeper
 	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
 	abandoned []listedObject
+	// secondSecrets has the Secrets of a second rendering. It is nil until findGeneratedKeys needs them.
+	secondSecrets map[string]map[string]any
 	// isPreview means that nothing is applied.
 	isPreview bool
 }
@@ -199,6 +201,9 @@ func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
 	if err := u.useMode(ctx, m); err != nil {
 		return err
 	}
+	if err := u.takeBackSecrets(ctx); err != nil {
+		return err
+	}
 	u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks)
 	if err != nil {
 		return err
@@ -319,11 +324,18 @@ func (u *upgrade) compareKeepingClaims(
 	if err != nil {
 		return nil, nil, err
 	}
-	hasChanged, err := u.retainScaledClaims(ctx, st, parts)
-	if hasChanged {
+	retainsClaims, err := u.retainScaledClaims(ctx, st, parts)
+	if err != nil {
+		return nil, nil, err
+	}
+	stopsWriters, err := u.stopWritersFirst(ctx, st, parts)
+	if err == nil && (retainsClaims || stopsWriters) {
 		st, planErr, err = u.compareStage(ctx, u.id, options, parts, entries)
 	}
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := u.warnAboutPasswords(ctx, st); err != nil {
 		return nil, nil, err
 	}
 	return st, planErr, u.spareData(ctx, st)

@@ -22,6 +22,9 @@ type SecretGenerator struct {
 	IsOfProgram bool
 	// rendered has the values of the release's Secrets.
 	rendered secretValues
+	// hasRandomText is false for a chart that only generates keys. listCertificates is nil unless it generates keys.
+	hasRandomText    bool
+	listCertificates func() object.Certificates
 	// renderTwice returns two renderings that differ in the generated values.
 	renderTwice func(context.Context) (first, second secretValues, err error)
 }
@@ -30,7 +33,7 @@ type SecretGenerator struct {
 func (g SecretGenerator) FindGenerated(ctx context.Context, values sets.Set[string]) (sets.Set[string], error) {
 	var places []secretKey
 	for place, value := range g.rendered {
-		if values.Has(value) {
+		if values.Has(value) && (g.IsOfProgram || g.hasRandomText || g.isLoneKey(value)) {
 			places = append(places, place)
 		}
 	}
@@ -43,11 +46,19 @@ func (g SecretGenerator) FindGenerated(ctx context.Context, values sets.Set[stri
 	}
 	generated := sets.New[string]()
 	for _, place := range places {
-		if first[place] != second[place] {
-			generated.Insert(g.rendered[place])
+		value := g.rendered[place]
+		isNewKey := first[place] != value && g.isLoneKey(value) // the samples have constant keys
+		if first[place] != second[place] || isNewKey {
+			generated.Insert(value)
 		}
 	}
 	return generated, nil
+}
+
+// isLoneKey reports whether a value has a private key that may be generated, and that comes without its certificate.
+// Such a key signs or encrypts data that outlives the run.
+func (g SecretGenerator) isLoneKey(value string) bool {
+	return g.listCertificates != nil && object.HasPrivateKey(value) && !g.listCertificates().Covers(value)
 }
 
 // secretValues has the data of rendered Secrets.
@@ -94,26 +105,38 @@ func (s *secretGenerators) add(g SecretGenerator) {
 	s.all = append(s.all, g)
 }
 
-// noteRandomText makes a release a SecretGenerator if its chart has made random text.
+// noteRandomText makes a release a SecretGenerator if its chart has made random text or a private key.
 func (m modes) noteRandomText(ctx context.Context, release chart.Release) error {
 	result, err := m.renderings.Render(ctx, release, chart.NoSample) // the release has this rendering already
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(result.Generators, chart.MakesRandomText) {
+	hasRandomText := slices.ContainsFunc(result.Generators, chart.MakesRandomText)
+	hasKeys := slices.ContainsFunc(result.Generators, chart.MakesPrivateKey)
+	if !hasRandomText && !hasKeys {
 		return nil
 	}
 	objects := listTemplated(result.Objects, result.Hooks)
 	request := m.request
 	request.Lookup = lookUpAfterRun(request.Lookup, objects)
 	renderings := m.chart.NewRenderings(request)
-	m.secretGenerators.add(SecretGenerator{
-		Release:  release.Name,
-		rendered: listSecretValues(objects),
+	generator := SecretGenerator{
+		Release:       release.Name,
+		rendered:      listSecretValues(objects),
+		hasRandomText: hasRandomText,
 		renderTwice: func(ctx context.Context) (secretValues, secretValues, error) {
 			return renderTextSamples(ctx, renderings, release)
 		},
-	})
+	}
+	if hasKeys {
+		generator.listCertificates = sync.OnceValue(func() (all object.Certificates) {
+			for _, o := range objects {
+				all.Add(o.Body)
+			}
+			return all
+		})
+	}
+	m.secretGenerators.add(generator)
 	return nil
 }
 

@@ -33,10 +33,23 @@ func (h *History) ListMovedInAfter(number int) []object.Ref {
 
 // AddTakenOver is like Backdate for objects that had no record. It adds no revision for them, but the run gets one.
 func (w *Writer) AddTakenOver(entries []state.Entry) {
-	if len(entries) > 0 {
-		w.takenOver = w.history.backdate(entries)
-		w.needsRevision = true
+	if len(entries) == 0 {
+		return
 	}
+	h := w.history
+	known := len(h.versions)
+	w.takenOver = h.backdate(entries)
+	w.needsRevision = true
+	last, _ := h.Last()
+	for i := known; i < len(h.versions); i++ {
+		h.versions[i].TakenAfter = last.Number
+	}
+}
+
+// ListTakenAfter returns the objects that a revision only has because of AddTakenOver.
+func (h *History) ListTakenAfter(number int) []object.Ref {
+	isTakenLater := func(v version) bool { return v.TakenAfter >= number }
+	return listRefs(slice.Filter(h.versions.at(runEnd(number)), isTakenLater))
 }
 
 // backdate returns the versions that it adds.

@@ -46,6 +46,8 @@ type version struct {
 	IsNeverReady bool `json:"neverReady,omitempty"`
 	// MovedAfter is the last revision before the object came from another manifest. See Backdate.
 	MovedAfter int `json:"movedAfter,omitempty"`
+	// TakenAfter is the last revision before a run took the object over. See AddTakenOver.
+	TakenAfter int `json:"takenAfter,omitempty"`
 	// From is the first moment with this entry, and To the first one without it. To is 0 for an
 	// entry that the record still has.
 	From moment `json:"from"`

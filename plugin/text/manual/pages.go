@@ -18,5 +18,6 @@ const (
 	ImageForHooks    = base + "packages/run.md#an-image-for-hooks"
 	PackageReference = base + "packages/format.md"
 	PackageHooks     = base + "packages/format.md#hooks"
+	PackagePasswords = base + "packages/write.md#generate-a-password"
 	ControllerRights = base + "packages/controller.md#permissions"
 )

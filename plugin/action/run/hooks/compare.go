@@ -72,7 +72,7 @@ func (h *hook) compareWithLive(ctx context.Context, desired object.Object) (o *p
 	if err != nil || live == nil || json.Unmarshal([]byte(live.GetAnnotations()[HiddenAnnotation]), &hidden) != nil {
 		return nil, nil
 	}
-	desired = withAnnotations(desired, live.GetAnnotations()[MarkAnnotation], live.GetAnnotations()[HiddenAnnotation])
+	desired = withAnnotations(desired, live.GetAnnotations()[helm.HookOfAnnotation], live.GetAnnotations()[HiddenAnnotation])
 	p, err := h.planWrite(ctx, desired, map[object.Ref]*unstructured.Unstructured{h.ref(): live})
 	if err != nil || p.Objects[0].Err != nil {
 		return nil, nil

@@ -93,8 +93,8 @@ func (h *hook) find(ctx context.Context) (*unstructured.Unstructured, error) {
 func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 	a := live.GetAnnotations()
 	switch {
-	case a[MarkAnnotation] != "":
-		return strings.HasSuffix(a[MarkAnnotation], "/"+h.release) // its manifest may have been renamed
+	case a[helm.HookOfAnnotation] != "":
+		return strings.HasSuffix(a[helm.HookOfAnnotation], "/"+h.release) // its manifest may have been renamed
 	case a[helm.HookAnnotation] != "":
 		return true
 	case a[helm.ReleaseNameAnnotation] == h.release && a[helm.ReleaseNamespaceAnnotation] == h.Object.DefaultNamespace:
@@ -117,7 +117,7 @@ func (h *hook) isRecorded(live *unstructured.Unstructured) bool {
 
 func (h *hook) mark() string { return h.Manifest + "/" + h.release }
 
-// withMark returns the chart's object with its namespace, MarkAnnotation and HiddenAnnotation.
+// withMark returns the chart's object with its namespace, helm.HookOfAnnotation and HiddenAnnotation.
 func (h *hook) withMark() object.Object {
 	hidden, _ := json.Marshal(append([]object.Path{}, h.Hasher.Hidden(h.Object.Body)...)) // strings always encode
 	o := withAnnotations(h.Object, h.mark(), string(hidden))
@@ -129,7 +129,7 @@ func withAnnotations(o object.Object, mark, hidden string) object.Object {
 	o = o.DeepCopy()
 	annotations := map[string]string{}
 	maps.Copy(annotations, o.Unstructured().GetAnnotations())
-	annotations[MarkAnnotation] = mark
+	annotations[helm.HookOfAnnotation] = mark
 	annotations[HiddenAnnotation] = hidden
 	o.Unstructured().SetAnnotations(annotations)
 	return o
@@ -142,7 +142,7 @@ func (h *hook) discard(ctx context.Context, policy helm.DeletePolicy) error {
 		return nil
 	}
 	live, err := h.find(ctx)
-	if err == nil && live != nil && live.GetAnnotations()[MarkAnnotation] == h.mark() {
+	if err == nil && live != nil && live.GetAnnotations()[helm.HookOfAnnotation] == h.mark() {
 		err = h.delete(ctx, live)
 	}
 	if err != nil {

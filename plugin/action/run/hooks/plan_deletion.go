@@ -38,6 +38,7 @@ func (r Runner) PlanDeletion(
 		h.announceEarlierRun(run, o)
 	case kinds.Secret:
 		gate.NoteRegeneratedSecret(ctx, run, o)
+		gate.NoteFoundClaims(ctx, run, o)
 	case kinds.ServiceAccount:
 		if reason := gate.CheckHookAccount(ctx, run, o.Ref); reason != "" {
 			h.spare(run, reason)

@@ -16,10 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// MarkAnnotation is on every object that a Runner creates. Its value is the manifest and
-// the release of the hook, as MANIFEST/RELEASE.
-const MarkAnnotation = "tazuna.pepabo.com/hook-of"
-
 // Cluster reads and writes the objects of hooks; *cluster.Client implements it.
 type Cluster interface {
 	planner.Reader

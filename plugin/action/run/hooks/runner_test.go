@@ -33,10 +33,10 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 		uid         types.UID
 		want        bool
 	}{
-		"a hook of this release":                 {map[string]string{MarkAnnotation: "m/web"}, "", true},
-		"a hook from before a rename":            {map[string]string{MarkAnnotation: "former/web"}, "", true},
-		"a hook of a release with a longer name": {map[string]string{MarkAnnotation: "m/old-web"}, "", false},
-		"a hook of another release":              {map[string]string{MarkAnnotation: "m/other", helm.HookAnnotation: "pre-install"}, "", false},
+		"a hook of this release":                 {map[string]string{helm.HookOfAnnotation: "m/web"}, "", true},
+		"a hook from before a rename":            {map[string]string{helm.HookOfAnnotation: "former/web"}, "", true},
+		"a hook of a release with a longer name": {map[string]string{helm.HookOfAnnotation: "m/old-web"}, "", false},
+		"a hook of another release":              {map[string]string{helm.HookOfAnnotation: "m/other", helm.HookAnnotation: "pre-install"}, "", false},
 		"a hook that Helm created":               {map[string]string{helm.HookAnnotation: "pre-install"}, "", true},
 		"an object of this manifest":             {nil, "recorded", true},
 		"an object with its name":                {nil, "another", false},

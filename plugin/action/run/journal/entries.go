@@ -22,6 +22,9 @@ func (r Run) planEntries(manifest string, rec *state.Record, withBodies bool) []
 		for _, key := range m.Gone {
 			delete(entries, key)
 		}
+		for _, key := range m.KeptSecrets.Keys {
+			delete(entries, key)
+		}
 	}
 	for _, o := range r.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
@@ -35,7 +38,7 @@ func (r Run) planEntries(manifest string, rec *state.Record, withBodies bool) []
 			continue
 		}
 		delete(entries, old.Key)
-		if o.IsRemovedFromFiles() {
+		if o.IsRemovedFromFiles() || o.Ownership.IsReturned {
 			continue
 		}
 		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash}

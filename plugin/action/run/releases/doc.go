@@ -13,6 +13,7 @@
 //	notes.go            NOTES.txt
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names
 //	generated_secrets.go values of Secrets that a chart would replace by generated ones
+//	kept_secrets.go     those that return from a PVC without a workload
 //	other_contexts.go   releases of a helmfile for another kubeContext
 //	takeover.go         releases that Helm has installed, and takeover_values.go for their values
 //	controlled.go       releases that a controller such as Flux owns, or stores elsewhere

@@ -29,8 +29,9 @@ type SecretWrite struct {
 	Live, Desired map[string]any
 	// TakesRules is set if a rebase rule can keep a live value. NeedsFileForRules is set if the command reads no rules.
 	TakesRules, NeedsFileForRules bool
-	// keep gives keys their live values, instead of a warning. It may be nil.
-	keep func(keys []string)
+	// keep gives keys their live values, instead of a warning. It may be nil. whyKept completes "because".
+	keep    func(keys []string)
+	whyKept string
 }
 
 // Check finds the live values that the write replaces by generated ones. For the program helmfile it returns the
@@ -38,7 +39,7 @@ type SecretWrite struct {
 func (w SecretWrite) Check(
 	ctx context.Context, generators []builder.SecretGenerator,
 ) (reason string, findings plan.Findings, _ error) {
-	replaced := w.listReplacedKeys()
+	replaced := plan.ListReplacedKeys(w.Live, w.Desired)
 	values := sets.New[string]()
 	for _, key := range replaced {
 		values.Insert(w.readDesired(key))
@@ -52,13 +53,13 @@ func (w SecretWrite) Check(
 		case err != nil:
 			findings.Add(w.describeUnchecked(err))
 		case len(keys) == 0:
-		case g.IsOfProgram:
+		case g.IsOfProgram && w.whyKept != whyTakenBack:
 			return fmt.Sprintf("release %s generates a new value for %s on every run, and lookup can't find the live one with the program helmfile: "+
 				"use the type helm for this release, or set the value in its values", g.Release, wording.List(keys, maxNamedKeys)), nil, nil
 		case w.keep != nil:
 			w.keep(keys)
-			findings.Add(plan.Note(plan.TypeHook, "the hook %s keeps its live values of %s, because it has a keep mark. Helm would generate new ones",
-				w.Ref.Brief(), wording.List(keys, maxNamedKeys)).In(w.Manifest).About(w.Ref))
+			findings.Add(plan.Note(plan.TypeSecret, "%s keeps its live values of %s, because %s. Helm would generate new ones",
+				w.Ref.Brief(), wording.List(keys, maxNamedKeys), w.whyKept).In(w.Manifest).About(w.Ref))
 		default:
 			findings.Add(w.describeGenerated(g.Release, keys))
 		}
@@ -66,17 +67,14 @@ func (w SecretWrite) Check(
 	return "", findings, nil
 }
 
-func (w SecretWrite) readDesired(key string) string { return fields.TextAt(w.Desired, "data", key) }
-
-// listReplacedKeys returns the sorted keys that have a value, and get another one.
-func (w SecretWrite) listReplacedKeys() []string {
-	live := fields.MapAt(w.Live, "data")
-	return slice.Filter(fields.SortedKeys(live), func(key string) bool {
-		old := fields.TextAt(live, key)
-		next := w.readDesired(key)
-		return old != "" && next != "" && next != old
-	})
+// keepingIn returns the write that gives the live values to the object that it came from.
+func (w SecretWrite) keepingIn(o *object.Object, why string) SecretWrite {
+	w.whyKept = why
+	w.keep = func(keys []string) { o.Body = plan.WithLiveKeys(o.Body, w.Live, keys) }
+	return w
 }
+
+func (w SecretWrite) readDesired(key string) string { return fields.TextAt(w.Desired, "data", key) }
 
 func (w SecretWrite) describeGenerated(release string, keys []string) plan.Finding {
 	advice := "To keep the live value, set it in the chart's values"
@@ -86,8 +84,12 @@ func (w SecretWrite) describeGenerated(release string, keys []string) plan.Findi
 	case w.TakesRules:
 		advice += ", or add a rebase rule: " + manual.GeneratedValues
 	}
-	return plan.Warning(plan.TypeGeneratedValue, "%s: release %s replaces %s by new random text in every run. %s",
-		w.Ref.Brief(), release, wording.List(keys, maxNamedKeys), advice).In(w.Manifest).About(w.Ref)
+	content := "new random text"
+	if !slices.ContainsFunc(keys, func(key string) bool { return !object.HasPrivateKey(w.readDesired(key)) }) {
+		content = "a new private key"
+	}
+	return plan.Warning(plan.TypeGeneratedValue, "%s: release %s replaces %s by %s in every run. %s",
+		w.Ref.Brief(), release, wording.List(keys, maxNamedKeys), content, advice).In(w.Manifest).About(w.Ref)
 }
 
 func (w SecretWrite) describeUnchecked(cause error) plan.Finding {
@@ -132,7 +134,7 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, p *plan.Plan) (string, err
 }
 
 // checkGeneratedHook reads the live Secret of a write, and checks the write. No rule can keep the values of a hook. So
-// a hook that its author has marked to be kept gets the live ones.
+// a hook that its author has marked to be kept gets the live ones, and so does one that has stayed with a PVC.
 func (s Set) checkGeneratedHook(
 	ctx context.Context, p *plan.Plan, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
 ) (string, error) {
@@ -147,13 +149,11 @@ func (s Set) checkGeneratedHook(
 		return "", nil
 	}
 	write.Live = live
-	if helm.HasKeepMark(write.Desired) {
-		write.keep = func(keys []string) {
-			hook.Object.Body = write.Desired
-			for _, key := range keys {
-				hook.Object.Body = fields.Set(hook.Object.Body, fields.Path([]string{"data", key}), fields.TextAt(live, "data", key))
-			}
-		}
+	switch {
+	case plan.IsKeptFor(live, write.Manifest):
+		write = write.keepingIn(&hook.Object, whyTakenBack)
+	case helm.HasKeepMark(write.Desired):
+		write = write.keepingIn(&hook.Object, "it is a hook with a keep mark")
 	}
 	reason, findings, err := write.Check(ctx, generators)
 	p.Findings.Add(findings...)

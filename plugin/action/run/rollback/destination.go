@@ -35,6 +35,8 @@ type Destination struct {
 	// Replaced are the objects that runs have replaced since the destination.
 	Replaced []object.Ref
 
+	// Returned are the objects that runs have taken over since. They get their earlier values, and leave the record.
+	Returned []object.Ref
 	// Covers selects the objects of the rollback. The others stay as they are. If it is nil, it selects all.
 	Covers func(object.Ref) bool
 	// Earlier has the secret values that runs have kept in the cluster, by namespace.
@@ -78,6 +80,11 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 	if err != nil {
 		return Destination{}, err
 	}
+	returned := sets.New(past.ListTakenAfter(number)...)
+	entries = slice.Reject(entries, func(e state.Entry) bool {
+		_, isRecorded := rec.Find(e.Key.Ref())
+		return returned.Has(e.Key.Ref()) && !isRecorded
+	})
 	for i, e := range entries {
 		entries[i].RanBefore = revision.Settings.RanBefore[e.Key.Ref().String()]
 	}
@@ -95,6 +102,7 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 		Record:      rec,
 		WasRecorded: past.HasHad,
 		Replaced:    timeline.listReplacedAfter(number),
+		Returned:    returned.UnsortedList(),
 		IsCurrent:   number == timeline.Current().Number,
 		Hooks:       findHookChanges(past, number),
 

@@ -31,6 +31,7 @@ func Join(parts []Destination) Destination {
 	for _, d := range parts {
 		recorded = append(recorded, d.Record.Entries...)
 		joined.Replaced = append(joined.Replaced, d.Replaced...)
+		joined.Returned = append(joined.Returned, d.Returned...)
 		joined.Hooks = append(joined.Hooks, d.Hooks...)
 		joined.HasLaterHooks = joined.HasLaterHooks || d.HasLaterHooks
 		for _, e := range slices.Concat(d.Entries, d.Record.Entries) {

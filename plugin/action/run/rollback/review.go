@@ -44,6 +44,7 @@ func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
 		p.Findings.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
 	}
 	p.Findings.Add(r.retained...)
+	p.Findings.Add(describeReturned(p)...)
 	for _, o := range p.Objects {
 		if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
 			o.AddFinding(plan.Note(plan.TypeRollback, "%s", blockedSetNote))

@@ -58,8 +58,9 @@ type Start struct {
 	onlyRecorded sets.Set[object.Ref]
 	// unready has the objects that weren't ready before the run. The rollback doesn't wait for them.
 	unready []object.Ref
-	// takenOver has the objects that existed without a record.
-	takenOver []object.Ref
+	// takenOver has the objects that existed without a record, and that stay in it. Those of an existing record are
+	// returned instead, or the next --prune of its earlier files would delete them.
+	takenOver, returned []object.Ref
 	// definitions keep the version that the run has written. Review sets it.
 	definitions []object.Ref
 	// retained has the notes about workloads that protect their data, and notes those about Jobs and edits that stay. jobs
@@ -90,6 +91,8 @@ func (r FailedRun) FindStart() *Start {
 			s.add(o, earlier.findOrigin(o))
 		case r.Written[o.Ref]:
 			s.add(o, r.findOrigin(o))
+		case o.Ownership.IsNewToRecord && o.Ownership.Untracked && r.canReturn(o):
+			s.add(o, r.findOrigin(o))
 		case o.IsFirstCreation(), o.Ownership.IsNewToRecord && !o.Ownership.Untracked:
 			s.onlyRecorded.Insert(o.Ref)
 		}
@@ -118,6 +121,7 @@ func (s *Start) NewDestination(recorded []state.Entry) Destination {
 			return found
 		},
 		Replaced:           s.replaced,
+		Returned:           s.returned,
 		Snapshots:          s.snapshots,
 		RestoresSecrets:    true,
 		SkipsLost:          true,
@@ -242,10 +246,20 @@ func (s *Start) addEntry(o *plan.Object, to origin) {
 	if o.Op == plan.OpReplace {
 		s.replaced = append(s.replaced, o.Ref)
 	}
-	if to.isTakenOver {
+	switch {
+	case to.isTakenOver && s.run.canReturn(o):
+		s.returned = append(s.returned, o.Ref)
+	case to.isTakenOver:
 		s.takenOver = append(s.takenOver, o.Ref)
 	}
 	if !to.wasReady && !isJob(o.Ref) {
 		s.unready = append(s.unready, o.Ref)
 	}
+}
+
+// canReturn reports whether the undo of a takeover takes an object out of the record. The objects of Helm's releases stay,
+// since only state forget hands their fields back.
+func (r FailedRun) canReturn(o *plan.Object) bool {
+	_, isOfHelm := r.FromHelm[o.Ref]
+	return !isOfHelm && r.Before[o.Manifest] != nil && r.Before[o.Manifest].Exists
 }

@@ -95,13 +95,16 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 	p.Leftover = nil
 	p.Findings = p.Findings.Mistakes()
 	p.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return s.writable.Has(o.Ref) || o.Hook.IsRestored })
-	s.notes = slices.Concat(r.describeJobs(), describeKeptEdits(p))
+	s.notes = slices.Concat(r.describeJobs(), describeKeptEdits(p), describeReturned(p))
 	for _, o := range p.Objects {
 		if slices.Contains(s.unready, o.Ref) {
 			o.Strategy.NoWait = true
 		}
 	}
 	for _, m := range p.Manifests {
+		if len(m.KeptSecrets.Secrets) > 0 {
+			s.retained.Add(m.KeptSecrets.Note)
+		}
 		for _, key := range m.Gone {
 			ref := key.Ref()
 			isCreated := s.writable.Has(ref) && !r.destination.WasRecorded(ref)

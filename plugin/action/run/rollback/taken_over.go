@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // An object that a run takes over has no earlier entry. It gets one with its live values, so that a rollback restores
@@ -29,6 +30,22 @@ func ListTakenOver(p *plan.Plan, m plan.Manifest, hasher mask.Hasher) (entries [
 		}
 	}
 	return entries
+}
+
+// describeReturned names the objects whose takeover a plan undoes.
+func describeReturned(p *plan.Plan) plan.Findings {
+	var refs []object.Ref
+	for _, o := range p.Objects {
+		if o.Ownership.IsReturned {
+			refs = append(refs, o.Ref)
+		}
+	}
+	if len(refs) == 0 {
+		return nil
+	}
+	return plan.Findings{plan.Note(plan.TypeRollback,
+		"these objects existed before their takeover, so they stay in the cluster and leave the record: %s",
+		wording.List(refs, maxNames)).About(refs...)}
 }
 
 // isTakenOver reports whether a run records a live object that no record has applied.

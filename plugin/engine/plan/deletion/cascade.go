@@ -50,7 +50,8 @@ func describeCascades(ctx context.Context, c *check) {
 		}
 		c.censuses[o] = found
 		o.Loss.Dependents = append(o.Loss.Dependents, found.dependents...)
-		o.Loss.MayLoseClaims = c.hasUnlistedClaims(o) || kinds.DeletesInventory(o.Live)
+		_, hasDataDeleter := kinds.FindDataDeleter(o.Live)
+		o.Loss.MayLoseClaims = c.hasUnlistedClaims(o) || hasDataDeleter
 		o.Loss.Owned = found.owned
 		o.Loss.Contents = listContents(o, c.cascades[o])
 		text := c.describeContents(o, found)
@@ -136,7 +137,7 @@ func (c *check) describeContents(o *plan.Object, found *sortedMembers) string {
 		return "deleting it also deletes " + wording.Count(found.contained, "object") + " of its kind"
 	}
 	owned := slice.Filter(found.owned, func(ref object.Ref) bool {
-		return ref.GroupKind() != kinds.PersistentVolumeClaim && ref.GroupKind() != kinds.Namespace
+		return !slices.Contains([]schema.GroupKind{kinds.PersistentVolumeClaim, kinds.VolumeSnapshot, kinds.Namespace}, ref.GroupKind())
 	})
 	if len(owned) == 0 || kinds.IsApplication(o.Ref) || found.describeProtected(false) != "" {
 		return ""

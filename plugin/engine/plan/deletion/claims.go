@@ -10,26 +10,33 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// checkClaims refuses an object that takes claims or Namespaces along, or that may do so.
+// checkClaims refuses an object that takes claims, snapshots or Namespaces along, or that may do so.
 func checkClaims(_ context.Context, c *check) {
 	deleted := findCascading(c.plan)
 	for _, o := range c.plan.Objects {
 		var claims []member
+		var snapshots []object.Ref
 		for _, m := range c.cascades[o].members {
 			switch {
 			case m.isOwned && deleted[m.GetUID()] != nil: // it has its own line
 			case isLastingClaim(m):
 				claims = append(claims, m)
+			case m.isOwned && m.ref.GroupKind() == kinds.VolumeSnapshot:
+				snapshots = append(snapshots, m.ref)
 			case m.ref.GroupKind() == kinds.Namespace:
 				refuseOrNote(o, "deleting it also deletes "+m.ref.String(), c.Policy.PruneProtected, plan.PruneProtected)
 			}
 		}
 		c.judgeClaims(o, claims)
+		if len(snapshots) > 0 {
+			refuseOrNote(o, "deleting it also deletes "+wording.List(snapshots, maxNames), c.Policy.PruneProtected, plan.PruneProtected)
+		}
 	}
 }
 
@@ -44,8 +51,8 @@ func (c *check) judgeClaims(o *plan.Object, claims []member) {
 	if c.hasUnlistedClaims(o) && !c.Policy.PruneProtected && o.Op.Writes() {
 		c.refuseUnlisted(o)
 	}
-	if isChecked(o) && kinds.DeletesInventory(o.Live) {
-		c.judgeInventory(o)
+	if deleter, found := kinds.FindDataDeleter(o.Live); found && isChecked(o) {
+		c.judgeDataDeleter(o, deleter)
 	}
 }
 

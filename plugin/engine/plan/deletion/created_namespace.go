@@ -116,7 +116,7 @@ func (c *check) explainKeptNamespace(ctx context.Context, o *plan.Object, namesp
 	isGarbage := newGarbageTest(inside)
 	isOwn := func(m member) bool {
 		isTransient := m.GetAnnotations()[helm.HookAnnotation] != "" || isGarbage(m)
-		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || (isTransient && !isLastingClaim(m)) ||
+		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || c.isKeptSecret(m) || (isTransient && !isLastingClaim(m)) ||
 			slices.ContainsFunc(namespace.Remnants, func(r state.Remnant) bool { return matchesRemnant(r, m) })
 	}
 	own := c.spreadToOwned(inside, isOwn)

@@ -38,6 +38,12 @@ type Gate struct {
 	Policy  Policy
 	// Desired has the objects of all manifests, also of those that aren't part of the run.
 	Desired []object.Object
+	// Missing has the recorded workloads that have left the files, and that no longer exist. Live is their last apply.
+	Missing []*plan.Object
+	// SparesClaim reports whether the caller takes the deletion of a live PVC out of the plan. It may be nil.
+	SparesClaim func(claim map[string]any) bool
+	// Selector is that of the planner's policy.
+	Selector string
 	// Created has the Namespaces that only exist for the other objects of their records.
 	Created []state.CreatedNamespace
 	// Hooks may delete their earlier Pods before a PVC is replaced. So only Recheck counts those Pods.
@@ -104,10 +110,11 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			checkCascades,        // refused: it takes objects along that must stay
 			keepUsed,             // left over: others still need it. It follows the refusals, since refused users stay
 			checkReplacedVolumes, // refused: its deletion would never end
-			markFinalized,        // a CRD goes before the controller of its objects
+			markFinalized,        // it goes before the controller of its objects
+			keepSecrets,          // kept: it may have the password to a PVC that stays
 		)
 	}
-	steps = append(steps, adviseKeeping)
+	steps = append(steps, takeBackSecrets, adviseKeeping)
 	for _, step := range steps {
 		step(ctx, c)
 		settle(c, nil)

@@ -157,6 +157,9 @@ func (c *check) listCandidates(ctx context.Context, namespace string, s scope) [
 	if c.Policy.KeepUsed && len(s.custom) > 0 {
 		guarded = append(guarded, kinds.Service)
 	}
+	if len(s.custom) > 0 {
+		guarded = append(guarded, kinds.VolumeSnapshot)
+	}
 	if namespace == "" {
 		s.all = s.custom
 		guarded = append(guarded, kinds.Namespace)
@@ -174,7 +177,7 @@ func (c *check) listCandidates(ctx context.Context, namespace string, s scope) [
 			c.reportUnlisted(guarded[i], namespace, s, err)
 		}
 	}
-	return append(slices.Concat(found...), c.listOwnedInPlan()[namespace]...)
+	return slices.Concat(slices.Concat(found...), c.listOperatorObjects(ctx, namespace, s), c.listOwnedInPlan()[namespace])
 }
 
 func (c *check) reportUnlisted(kind schema.GroupKind, namespace string, s scope, err error) {
@@ -258,7 +261,7 @@ func describePlace(namespace string) string {
 
 func (c *check) list(ctx context.Context, kind schema.GroupKind, namespace string) ([]member, error) {
 	read := c.Pods.ListMetadata
-	if kind == kinds.PersistentVolumeClaim {
+	if kind == kinds.PersistentVolumeClaim || kind == kinds.VolumeSnapshot { // many clusters have no snapshots
 		read = c.Pods.ListKind
 	}
 	objects, err := read(ctx, kind, namespace)

@@ -39,8 +39,8 @@ func findDataLoss(ctx context.Context, cv *clusterView) []finding {
 
 // storage is a volume that is backed by claims, or that starts empty in each Pod.
 type storage struct {
-	name   string
-	mounts []string
+	name, namespace string
+	mounts          []string
 	// claims has one name for each Pod of a StatefulSet if template is set.
 	claims   []string
 	template map[string]any
@@ -56,6 +56,7 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 	mounts := indexMounts(pod)
 	seen := map[string]bool{}
 	add := func(s storage) {
+		s.namespace = ref.Namespace
 		for _, mount := range mounts[s.name] {
 			s.mounts = append(s.mounts, fields.TextAt(mount, "mountPath"))
 		}
@@ -85,11 +86,11 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 }
 
 // checkStorage compares the volumes of a workload with its former ones. A new workload is compared
-// with the workloads that left the files, because it may only have another name.
+// with the workloads that left the files, because it may only have another name or namespace.
 func (cv *clusterView) checkStorage(ctx context.Context, c *view.Change, left *departures) []finding {
 	after := listStorage(c.Ref, c.After)
 	if c.Before != nil {
-		return cv.compareStorage(ctx, c, listStorage(c.Ref, c.Before), after, sameWorkload)
+		return cv.compareStorage(ctx, c, departed{c.Ref, c.Before, sameWorkload}, after)
 	}
 	if len(after) == 0 {
 		return nil
@@ -100,24 +101,29 @@ func (cv *clusterView) checkStorage(ctx context.Context, c *view.Change, left *d
 		out = append(out, notChecked(c.Ref, "empty volumes", err))
 	}
 	for _, p := range predecessors {
-		out = append(out, cv.compareStorage(ctx, c, listStorage(p.ref, p.body), after, p.similarity)...)
+		out = append(out, cv.compareStorage(ctx, c, p, after)...)
 	}
 	return out
 }
 
-func (cv *clusterView) compareStorage(ctx context.Context, c *view.Change, before, after []storage, k similarity) []finding {
+func (cv *clusterView) compareStorage(ctx context.Context, c *view.Change, former departed, after []storage) []finding {
 	var out []finding
+	before := listStorage(former.ref, former.body)
 	for _, old := range before {
-		next, found := findSuccessor(old, before, after, k)
+		next, found := findSuccessor(old, before, after, former.similarity)
 		if !found {
 			continue
 		}
-		filled, isEmpty, err := cv.inspectClaims(ctx, c.Ref.Namespace, old, next)
+		filled, isEmpty, err := cv.inspectClaims(ctx, old, next)
 		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "empty volumes", err))
 		case len(filled) > 0 && isEmpty:
-			out = append(out, warn(c.Ref, "gets %s instead of %s", describeEmpty(next), describeClaims("", filled)).dangerIf(next.claims != nil))
+			f := warn(c.Ref, "gets %s instead of %s", describeEmpty(next), describeClaims("", filled))
+			if old.namespace != next.namespace {
+				f.text += " in namespace " + old.namespace
+			}
+			out = append(out, f.dangerIf(next.claims != nil))
 		}
 	}
 	return out
@@ -125,7 +131,7 @@ func (cv *clusterView) compareStorage(ctx context.Context, c *view.Change, befor
 
 // findSuccessor returns the volume that takes the place of one whose claims are no longer used.
 func findSuccessor(old storage, before, after []storage, k similarity) (storage, bool) {
-	if old.claims == nil || slices.ContainsFunc(after, func(s storage) bool { return overlap(s.claims, old.claims) }) {
+	if old.claims == nil || slices.ContainsFunc(after, old.sharesClaims) {
 		return storage{}, false
 	}
 	for _, isSuccessor := range []func(storage) bool{
@@ -146,7 +152,11 @@ func findSuccessor(old storage, before, after []storage, k similarity) (storage,
 
 // continues reports whether a volume has the claims or the place of an earlier one.
 func (s storage) continues(earlier storage) bool {
-	return overlap(s.claims, earlier.claims) || overlap(s.mounts, earlier.mounts)
+	return s.sharesClaims(earlier) || overlap(s.mounts, earlier.mounts)
+}
+
+func (s storage) sharesClaims(other storage) bool {
+	return s.namespace == other.namespace && overlap(s.claims, other.claims)
 }
 
 func overlap(a, b []string) bool {
@@ -154,23 +164,25 @@ func overlap(a, b []string) bool {
 }
 
 // inspectClaims describes the bound claims of old, and reports whether next starts without data.
-func (cv *clusterView) inspectClaims(
-	ctx context.Context, namespace string, old, next storage,
-) (filled []string, isEmpty bool, err error) {
-	live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, namespace)
+func (cv *clusterView) inspectClaims(ctx context.Context, old, next storage) (filled []string, isEmpty bool, err error) {
+	left, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, old.namespace)
+	if err != nil && !cv.comparesFiles {
+		return nil, false, err
+	}
+	live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, next.namespace)
 	if err != nil && !cv.comparesFiles {
 		return nil, false, err
 	}
 	// A claim of the older files counts as bound.
-	isFilled := func(claim map[string]any) bool { return isBound(claim) || (cv.comparesFiles && claim != nil) }
+	isFilled := func(claim map[string]any) bool { return kinds.IsBound(claim) || (cv.comparesFiles && claim != nil) }
 	for _, name := range old.claims {
-		claim := live[newRef(kinds.PersistentVolumeClaim, namespace, name)]
+		claim := left[kinds.NewClaimRef(old.namespace, name)]
 		if isFilled(claim) {
 			filled = append(filled, name+" ("+readSize(claim)+")")
 		}
 	}
 	return filled, !slices.ContainsFunc(next.claims, func(name string) bool {
-		ref := newRef(kinds.PersistentVolumeClaim, namespace, name)
+		ref := kinds.NewClaimRef(next.namespace, name)
 		claim := next.template
 		if live[ref] != nil {
 			claim = live[ref]
@@ -181,8 +193,6 @@ func (cv *clusterView) inspectClaims(
 	}), nil
 }
 
-func isBound(claim map[string]any) bool { return fields.TextAt(claim, "spec", "volumeName") != "" }
-
 func readSize(claim map[string]any) string {
 	return cmp.Or(fields.TextAt(claim, "status", "capacity", "storage"), fields.TextAt(claim, "spec", "resources", "requests", "storage"))
 }
@@ -190,7 +200,7 @@ func readSize(claim map[string]any) string {
 // mayHaveData reports whether a claim is filled from a source, or gets an existing volume.
 func (cv *clusterView) mayHaveData(ref object.Ref, claim map[string]any) bool {
 	spec := fields.MapAt(claim, "spec")
-	return isBound(claim) ||
+	return kinds.IsBound(claim) ||
 		spec["dataSource"] != nil ||
 		spec["dataSourceRef"] != nil ||
 		spec["selector"] != nil ||
@@ -238,7 +248,7 @@ func (cv *clusterView) checkDowngrade(ctx context.Context, c *view.Change) []fin
 	var names []string
 	for ref, claim := range live {
 		app, found := prune.FindDeletingApplication(claim)
-		if found && app == c.Ref && isBound(claim) {
+		if found && app == c.Ref && kinds.IsBound(claim) {
 			names = append(names, ref.Name+" ("+readSize(claim)+")")
 		}
 	}

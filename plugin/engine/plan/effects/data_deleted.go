@@ -38,7 +38,7 @@ func (cv *clusterView) checkDeletedClaims(ctx context.Context, c *view.Change) (
 // readReclaimPolicy returns a claim, and the policy that its volume has after the run. An unbound claim has no policy.
 func (cv *clusterView) readReclaimPolicy(ctx context.Context, ref object.Ref) (claim map[string]any, policy string, err error) {
 	claim, err = cv.FindBefore(ctx, ref)
-	if !isBound(claim) {
+	if !kinds.IsBound(claim) {
 		return claim, "", err
 	}
 	volume, err := cv.FindAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))

@@ -64,7 +64,7 @@ func findUnmountedClaims(ctx context.Context, cv *clusterView) (out []finding) {
 				continue
 			}
 			live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
-			if err != nil || isBound(live[ref]) {
+			if err != nil || kinds.IsBound(live[ref]) {
 				out = append(out, warn(c.Ref, "%s", text).noteIf(mounts[ref.Name] == nil && released().Has(ref)))
 			}
 		}

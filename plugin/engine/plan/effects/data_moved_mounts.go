@@ -22,7 +22,7 @@ func findMovedMounts(ctx context.Context, cv *clusterView) (out []finding) {
 		for _, move := range cv.listUnannouncedMoves(c) {
 			ref := newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, move.claims[0])
 			live, err := cv.ListBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
-			if err != nil || isBound(live[ref]) {
+			if err != nil || kinds.IsBound(live[ref]) {
 				out = append(out, warn(c.Ref, "mounts %s at %s instead of %s, and nothing else changes: its program may still use the old path",
 					describeClaims("", move.claims), move.to, move.from))
 			}

@@ -12,12 +12,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // maxPredecessors limits the workloads that a new one is compared with, for each of its traits.
 const maxPredecessors = 8
 
-// departures has the workloads that left the files. A new workload may be one of them with another name.
+// departures has the workloads that left the files. A new workload may be one of them with another name or namespace.
 type departures struct {
 	*clusterView
 	refs map[place][]object.Ref
@@ -41,6 +42,7 @@ type trait struct {
 	text       string
 }
 
+// place has an empty namespace for all namespaces of a manifest.
 type place struct{ manifest, namespace string }
 
 type departed struct {
@@ -52,9 +54,10 @@ type departed struct {
 func (cv *clusterView) indexDeparted() map[place][]object.Ref {
 	index := map[place][]object.Ref{}
 	add := func(manifest string, ref object.Ref) {
-		at := place{manifest, ref.Namespace}
-		if view.RunsContinuously(ref) {
-			index[at] = append(index[at], ref)
+		for _, at := range []place{{manifest, ref.Namespace}, {manifest: manifest}} {
+			if view.RunsContinuously(ref) {
+				index[at] = append(index[at], ref)
+			}
 		}
 	}
 	for _, c := range cv.ListChanges() {
@@ -68,10 +71,20 @@ func (cv *clusterView) indexDeparted() map[place][]object.Ref {
 	return index
 }
 
-// findPredecessors returns the departed workloads of the same manifest and namespace that share a trait with a
-// new one. Of many, it returns its neighbours in the order of names. With an error, some are missing.
+// findPredecessors returns the departed workloads of the same manifest that a new one may replace. One of another
+// namespace only counts if its own namespace has none, and needs more than the same program.
 func (d *departures) findPredecessors(ctx context.Context, c *view.Change) ([]departed, error) {
-	at := place{c.Manifest, c.Ref.Namespace}
+	found, err := d.findSimilar(ctx, c, place{c.Manifest, c.Ref.Namespace})
+	if len(found) > 0 || err != nil {
+		return found, err
+	}
+	found, err = d.findSimilar(ctx, c, place{manifest: c.Manifest})
+	return slice.Filter(found, func(old departed) bool { return old.similarity == sameRole }), err
+}
+
+// findSimilar returns the departed workloads of a place that share a trait with a new one. Of many, it returns its
+// neighbours in the order of names. With an error, some are missing.
+func (d *departures) findSimilar(ctx context.Context, c *view.Change, at place) ([]departed, error) {
 	if len(d.refs[at]) == 0 {
 		return nil, nil
 	}

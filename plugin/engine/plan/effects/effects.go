@@ -21,7 +21,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -46,6 +45,7 @@ func combine(searches ...search) search {
 func allChecks() []effectType {
 	return []effectType{
 		{"data", combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters)},
+		{plan.SecondWriterEffect, findSecondWriters},
 		{"endpoints", combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
 		{"missing-reference", combine(findMissingReferences, findStalledHooks)},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
@@ -252,7 +252,7 @@ func readAccepted(o *plan.Object) []string {
 	if o.IsRemovedFromFiles() {
 		body = o.Live
 	}
-	return splitList(fields.TextAt(body, "metadata", "annotations", plan.AcceptAnnotation))
+	return plan.ListAccepted(body)
 }
 
 func splitList(text string) []string {
@@ -262,7 +262,7 @@ func splitList(text string) []string {
 // CheckAnnotations returns a caution for each accepted type that doesn't exist.
 func CheckAnnotations(p *plan.Plan) plan.Findings {
 	var out plan.Findings
-	types := append(failon.ListNames(failon.ClassEffect), plan.AcceptSecondWriter)
+	types := failon.ListNames(failon.ClassEffect)
 	for _, o := range p.Objects {
 		for _, name := range readAccepted(o) {
 			if !slices.Contains(types, name) {

@@ -63,11 +63,12 @@ func findRestarts(ctx context.Context, cv *clusterView) []finding {
 	return out
 }
 
-// describeRecreation only warns if the strategy is new. pods is 0 if their number is unknown.
+// describeRecreation only warns if the strategy is new, and no remedy for a second writer. pods is 0 if their number is unknown.
 func describeRecreation(c *view.Change, all string, pods int) finding {
 	const format = "stops %s before a new one starts: its strategy is Recreate"
 	if c.DiffersAt("spec", "strategy", "type") {
-		return warn(c.Ref, format, all)
+		isRemedy := kinds.CountReplicas(c.Before) == 1 && len(listSharedWrittenClaims(c.Ref, c.Before)) > 0
+		return warn(c.Ref, format, all).noteIf(isRemedy)
 	}
 	f := inform(c.Ref, format, all).asPlainRestart(pods)
 	f.isRecreate = true

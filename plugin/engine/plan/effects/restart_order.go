@@ -63,14 +63,16 @@ func withOldStrategy(c *view.Change) *view.Change {
 	return &view.Change{Object: c.Object, Before: c.Before, After: map[string]any{"spec": spec}}
 }
 
-// findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node.
+// findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node. It leaves
+// the second writers to their own type.
 func findWaitsForClaims(ctx context.Context, cv *clusterView) (out []finding) {
 	for _, c := range cv.ListChanges() {
 		if !c.Is(kinds.Deployment) || !c.IsEdit() || !c.RestartsPods() || c.CountPodsBefore() == 0 || stopsAllPodsFirst(c) {
 			continue
 		}
 		name, mode := cv.findKeptClaim(ctx, c)
-		if name != "" {
+		hasSecondWriter := mode == kinds.ReadWriteOnce && slices.Contains(c.ListOverlappedClaims(), kinds.NewClaimRef(c.Ref.Namespace, name))
+		if name != "" && !hasSecondWriter {
 			f := warn(c.Ref, "may wait for its own PVC %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
 				name, mode)
 			out = append(out, f.noteIf(!stopsAllPodsFirst(withOldStrategy(c))))

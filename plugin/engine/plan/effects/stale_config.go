@@ -74,8 +74,10 @@ func (cv *clusterView) findStaleReaders(
 	owners := view.Bodies{}
 	keys := map[object.Ref]sets.Set[string]{}
 	counts := map[object.Ref]int{}
+	stores := map[object.Ref]bool{}
 	for _, p := range pods {
-		if !p.IsRunning() || p.Owner.Group == "batch" || cv.FindChange(p.Owner).EndsAllPods() {
+		isRestarted := cv.FindChange(p.Owner).EndsAllPods()
+		if !p.IsRunning() || p.Owner.Group == "batch" || (isRestarted && !mayStorePassword(config, p)) || cv.Deletes(p.Owner) {
 			continue
 		}
 		stale := findKeysReadAtStart(fields.MapAt(p.Object, "spec"), p.Links, changed)
@@ -83,6 +85,7 @@ func (cv *clusterView) findStaleReaders(
 			owners[p.Owner] = p.Object
 			keys[p.Owner] = keys[p.Owner].Union(stale)
 			counts[p.Owner]++
+			stores[p.Owner] = mayStorePassword(config, p)
 		}
 	}
 	var out []finding
@@ -91,17 +94,33 @@ func (cv *clusterView) findStaleReaders(
 		if err != nil || body == nil { // the annotations of the Pod decide
 			body = owners[owner]
 		}
-		if cv.readReloader(owner, body).watches(config, true) {
+		names := sets.List(keys[owner])
+		isReplaced := func(key string) bool { return readKey(config.Before, key).V != nil }
+		keepsPassword := stores[owner] && slices.ContainsFunc(names, isReplaced)
+		c := cv.FindChange(owner)
+		if c.EndsAllPods() || cv.readReloader(owner, body).watches(config, true) {
+			if keepsPassword {
+				out = append(out, inform(owner, "gets the new %s of Secret %s, but a database on its PVC may keep its old password",
+					wording.List(names, maxNames), config.Ref.Name).causedBy(config))
+			}
 			continue
 		}
 		n := counts[owner]
-		c := cv.FindChange(owner)
 		if c != nil && c.RestartsPods() {
 			n = min(n, c.ReadPartition())
 		}
-		out = append(out, describeStale(owner, n, config, sets.List(keys[owner])).causedBy(config))
+		f := describeStale(owner, n, config, names)
+		if keepsPassword {
+			f.text += ". A database on its PVC may keep its old password after a restart too"
+		}
+		out = append(out, f.causedBy(config))
 	}
 	return out
+}
+
+// mayStorePassword reports whether the reader of a Secret writes to a PVC. That of a running Pod is bound.
+func mayStorePassword(config *view.Change, reader view.User) bool {
+	return config.Is(kinds.Secret) && len(kinds.ListWrittenClaims(reader.Ref, reader.Object)) > 0
 }
 
 func describeStale(owner object.Ref, pods int, config *view.Change, keys []string) finding {

@@ -1,7 +1,6 @@
 package handover
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -156,12 +155,3 @@ func readResult(o *plan.Object) map[string]any {
 }
 
 func rollsOut(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
-
-// countReplicas returns the number of Pods that a workload wants. It is 1 for a DaemonSet.
-func countReplicas(body map[string]any) int64 {
-	if body == nil {
-		return 0
-	}
-	replicas, _ := cmp.Or(object.Field(body, "spec", "replicas"), any(int64(1))).(int64)
-	return replicas
-}

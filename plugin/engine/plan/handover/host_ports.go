@@ -92,5 +92,5 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 			free++
 		}
 	}
-	return blocked > 0 && (takesAllNodes || free < countReplicas(after)), err
+	return blocked > 0 && (takesAllNodes || free < kinds.CountReplicas(after)), err
 }

@@ -163,11 +163,11 @@ func (s *search) indexDeparting() map[resource][]*Departing {
 // listNewResources returns the resources that a workload starts to use.
 func listNewResources(o *plan.Object) []resource {
 	after := o.PredictResult()
-	if countReplicas(after) == 0 {
+	if kinds.CountReplicas(after) == 0 {
 		return nil
 	}
 	used := sets.New[resource]()
-	if countReplicas(o.Live) > 0 {
+	if kinds.CountReplicas(o.Live) > 0 {
 		used.Insert(listResources(o.Ref, o.Live)...)
 	}
 	return slice.Reject(listResources(o.Ref, after), used.Has)
@@ -188,13 +188,13 @@ func findCandidates(holders map[resource][]*Departing, o *plan.Object) (found []
 // describeShared returns what two workloads can't share, or "". A workload without replicas and Pods needs nothing. With
 // an error, the text is that of describeSharedClaim.
 func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Object) (string, error) {
-	if countReplicas(old.Live) == 0 {
+	if kinds.CountReplicas(old.Live) == 0 {
 		running, err := s.listUnfinishedPods(ctx, old)
 		if len(running) == 0 {
 			return "", err
 		}
 	}
-	shared, err := s.describeSharedVolume(ctx, volumeUser{old.Ref, old.Live, isRecreated(old.Live)}, o)
+	shared, err := s.describeSharedVolume(ctx, volumeUser{old.Ref, old.Live, kinds.IsRecreated(old.Live)}, o)
 	if err != nil {
 		return shared, err
 	}

@@ -193,13 +193,13 @@ func indexStarting(p *plan.Plan) map[string]*kinds.LabelIndex[*plan.Object] {
 // waited for them, or if the workload can't be written: the traffic must then stay.
 func startsPods(o *plan.Object) bool {
 	isLasting := kinds.IsWorkload(o.Ref) && !kinds.FindWorkload(o.Ref.GroupKind()).Ends
-	if !isLasting || o.IsRemovedFromFiles() || countReplicas(readResult(o)) == 0 {
+	if !isLasting || o.IsRemovedFromFiles() || kinds.CountReplicas(readResult(o)) == 0 {
 		return false
 	}
 	switch o.Op {
 	case plan.OpCreate, plan.OpReplace, plan.OpRefuse, plan.OpBlocked, plan.OpError:
 		return true
 	default:
-		return o.Past.Awaited || (o.Op == plan.OpUpdate && (o.RestartsPods() || countReplicas(o.Live) == 0))
+		return o.Past.Awaited || (o.Op == plan.OpUpdate && (o.RestartsPods() || kinds.CountReplicas(o.Live) == 0))
 	}
 }

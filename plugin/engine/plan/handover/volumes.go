@@ -6,7 +6,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -20,11 +19,6 @@ type volumeUser struct {
 	body map[string]any
 	// runsAlone is set if it can't share any volume with another writer.
 	runsAlone bool
-}
-
-// isRecreated reports whether the author of a workload has said that it can't run twice.
-func isRecreated(workload map[string]any) bool {
-	return fields.TextAt(workload, "spec", "strategy", "type") == "Recreate"
 }
 
 // describeSharedVolume names a volume that two workloads must not use at the same time, or returns "".

@@ -90,10 +90,10 @@ func (s *search) judgeUser(ctx context.Context, o *plan.Object, pod view.Pod) ([
 	user := volumeUser{ref: pod.Ref, body: pod.Object}
 	// Different programs often share a volume on purpose.
 	isSameProgram := slices.Equal(kinds.ListImageNames(old.Ref, old.Live), kinds.ListImageNames(o.Ref, o.Desired.Body))
-	user.runsAlone = isRecreated(old.Live) && (hasLeft || isSameProgram)
+	user.runsAlone = kinds.IsRecreated(old.Live) && (hasLeft || isSameProgram)
 	if old.isMissing && kinds.HasEnded(pod.Object) { // kubectl delete doesn't wait for the Pods
 		hasLeft = hasLeft || s.Missing.Has(old.Ref)
-		user.runsAlone = hasLeft && isRecreated(o.Desired.Body) // the old strategy is unknown
+		user.runsAlone = hasLeft && kinds.IsRecreated(o.Desired.Body) // the old strategy is unknown
 	}
 	shared, err := s.describeSharedVolume(ctx, user, o)
 	switch {

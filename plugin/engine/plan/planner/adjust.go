@@ -21,7 +21,7 @@ func adjustSteps() []step {
 		refuseOtherRelease,  // refused: a chart would change the values of another Helm release
 		respectEnvironments, // refused: another environment has it, and they never had it equal
 		refuseTakenOver,     // refused: it is recorded, but another manifest took it over
-		markOverwritten,     // an effect: a chart changes an object that it doesn't own
+		markOverwritten,     // an effect: it changes the values of an object that no record has
 	}
 }
 

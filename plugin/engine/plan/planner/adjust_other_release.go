@@ -28,9 +28,10 @@ func refuseOtherRelease(ctx context.Context, s *subject) error {
 }
 
 // markOverwritten marks an object of others whose values a chart changes. Helm refuses such a run, except for
-// crds/, which belongs to no release.
+// crds/, which belongs to no release. For other files, only the values of a Secret count, since no file has them.
 func markOverwritten(_ context.Context, s *subject) error {
-	if !s.hasCharts || s.isFromCRDs || !s.Ownership.Untracked || s.planner.AdoptApplied || !s.changesValues() {
+	overwrites := (s.hasCharts && !s.isFromCRDs) || s.overwritesSecretValues()
+	if !overwrites || !s.Ownership.Untracked || s.planner.AdoptApplied || !s.changesValues() {
 		return nil
 	}
 	label := applySetLabel(s.Live)
@@ -38,6 +39,14 @@ func markOverwritten(_ context.Context, s *subject) error {
 	wasHook := object.Object{Body: s.Live}.Annotation(helm.HookAnnotation) != ""
 	s.Ownership.OverwritesForeign = !hasOutlived && !wasHook && !s.run.ownReleases[helm.FindRelease(s.Live)]
 	return nil
+}
+
+// overwritesSecretValues is false for the policies that decide about the objects of others themselves.
+func (s *subject) overwritesSecretValues() bool {
+	if s.Ref.GroupKind() != kinds.Secret || s.Strategy.Authoritative || s.planner.Foreign != nil {
+		return false
+	}
+	return len(plan.ListReplacedKeys(s.Live, s.Request.Send)) > 0
 }
 
 // changesValues reports whether the write changes more than the owners of fields and the marks of tools.

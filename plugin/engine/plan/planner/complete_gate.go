@@ -3,15 +3,23 @@ package planner
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // checkDeletions passes all deletions and replacements through the gate of package deletion.
 func checkDeletions(ctx context.Context, d *draft) {
-	d.planner.NewGate(d.pods, d.inputs).Check(ctx, d.plan)
+	gate := d.planner.NewGate(d.pods, d.inputs)
+	for _, e := range d.removed {
+		if kinds.IsWorkload(e.ref) && d.live[e.ref] == nil && e.isDeletedIfMissing() {
+			gate.Missing = append(gate.Missing, &plan.Object{Manifest: e.manifest, Ref: e.ref, Live: e.entry.LastApplied()})
+		}
+	}
+	gate.Check(ctx, d.plan)
 }
 
 // NewGate returns the gate for the deletions of a run.
@@ -24,6 +32,8 @@ func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
 		Stages:        p.Stages,
 		PreviewClaims: p.PreviewClaims,
 		Commands:      p.Commands,
+		SparesClaim:   p.SparesClaim,
+		Selector:      p.Selector,
 		IsByHand:      p.Rules.IsByHand,
 	}
 	for _, in := range inputs {

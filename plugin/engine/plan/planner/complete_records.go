@@ -32,10 +32,14 @@ func (d *draft) manifest(name string) *plan.Manifest {
 	return &d.plan.Manifests[slices.IndexFunc(d.plan.Manifests, func(m plan.Manifest) bool { return m.Name == name })]
 }
 
-// dropForeignEntries stops tracking objects that now have the annotation kapp.k14s.io/exists. It
-// doesn't change the objects.
+// dropForeignEntries stops tracking objects that now have the annotation kapp.k14s.io/exists, or whose takeover a
+// rollback undoes. It doesn't change the objects.
 func dropForeignEntries(d *draft) {
 	for _, s := range d.subjects {
+		if s.recorded && s.Ownership.IsReturned && s.Op == plan.OpNone { // otherwise it leaves the record after its write
+			m := d.manifest(s.Manifest)
+			m.Gone = append(m.Gone, s.entry.Key)
+		}
 		if s.recorded && s.Strategy.Exists && s.Err == nil {
 			m := d.manifest(s.Manifest)
 			m.Gone = append(m.Gone, s.entry.Key)
@@ -74,7 +78,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 	unmasked := 0
 	for _, s := range subjects {
 		switch {
-		case s.Op != plan.OpNone || s.Strategy.LeftAlone() || s.Hook.IsRestored:
+		case s.Op != plan.OpNone || s.Strategy.LeftAlone() || s.Hook.IsRestored || s.Ownership.IsReturned:
 		case hasStaleEntry(s):
 			stale++
 			s.Ownership.IsNewToRecord = !s.recorded && s.UID != ""

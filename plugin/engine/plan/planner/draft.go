@@ -202,6 +202,10 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 		s.label = ""
 		s.Hook.IsRestored = true
 	}
+	s.Ownership.IsReturned = in.Returned.Has(ref)
+	if s.Ownership.IsReturned && !s.recorded {
+		s.label = ""
+	}
 	s.previous.ref = in.Versions.previous[ref]
 	if s.previous.ref != (object.Ref{}) {
 		s.previous.entry, _ = in.findEntry(s.previous.ref)

@@ -43,6 +43,8 @@ type Input struct {
 	KeepsEdits bool
 	// RestoredHooks has those of Objects that belong to hooks, each as its hook wrote it last. No record lists them.
 	RestoredHooks map[object.Ref]state.Entry
+	// Returned has those of Objects that a rollback gives back to their earlier owners.
+	Returned sets.Set[object.Ref]
 	// OnlyNamespace is set for a record with two installations. Objects outside this namespace aren't deleted.
 	OnlyNamespace string
 	// Hidden selects secret values of Objects that neither the rules nor the record may know.

@@ -144,6 +144,7 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 		Strategy:     old.Strategy,
 		Masking:      old.Masking,
 		Past:         plan.Past{Awaited: old.Past.Awaited},
+		Ownership:    plan.Ownership{IsReturned: old.Ownership.IsReturned},
 		Handover:     old.Handover,
 		Hook:         plan.Hook{IsRestored: old.Hook.IsRestored},
 	}

@@ -43,6 +43,8 @@ type Policy struct {
 	Destroys bool
 	// Policy has the further choices about deletions.
 	deletion.Policy
+	// SparesClaim is that of deletion.Gate.
+	SparesClaim func(claim map[string]any) bool
 	// HandsOver plans the handovers of a run, see package handover. NoWait is set if the run doesn't wait until objects are ready.
 	HandsOver, NoWait bool
 	// DeletesGovernorsFirst is that of handover.Planner.

@@ -59,6 +59,7 @@ func listChecks() []check {
 		{Drift, ClassEdit, StopNever},
 		{Warning, ClassGroup, StopNever},
 		{"data", ClassEffect, StopOnWarning},
+		{"second-writer", ClassEffect, StopOnWarning},
 		{"endpoints", ClassEffect, StopOnWarning},
 		{"missing-reference", ClassEffect, StopOnWarning},
 		{"pods-refused", ClassEffect, StopOnWarning},

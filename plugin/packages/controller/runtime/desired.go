@@ -44,6 +44,8 @@ type Desired struct {
 	// restart. They aren't part of the desired state.
 	Applied        map[string]any
 	AppliedVersion string
+	// KeepsData is set for a removal that only happens because the CRD of Applications is deleted.
+	KeepsData bool
 	// Installed is false before the first apply has succeeded, and during a suspension.
 	Installed bool
 }

@@ -171,13 +171,21 @@ func (r *Runtime) remove(a *app) {
 }
 
 // teardown uninstalls an application. Its hooks run and its orphans are deleted only if the
-// package is loaded.
+// package is loaded. If its data must stay, it is removed as for a suspension.
 func (r *Runtime) teardown(ctx context.Context, a *app) {
-	if r.view(a).loaded != nil {
-		r.add(ctx, a, r.disable(a, r.deleteRelease))
+	v := r.view(a)
+	removeObjects := r.deleteRelease
+	if v.desired.KeepsData {
+		removeObjects = r.suspendRelease
+	}
+	switch {
+	case v.loaded == nil:
+		r.add(ctx, a, r.uninstall(a, removeObjects))
+	case v.desired.KeepsData:
+		r.add(ctx, a, r.disable(a, removeObjects))
+	default:
+		r.add(ctx, a, r.disable(a, removeObjects))
 		r.add(ctx, a, r.purgeOrphans(a))
-	} else {
-		r.add(ctx, a, r.uninstall(a))
 	}
 	t := r.undeploy(a)
 	t.done = func() { r.finishRemoval(a) }

@@ -256,6 +256,7 @@ func (r *Runtime) Remove(d Desired) (done bool, err error) {
 		return true, nil
 	}
 	a := r.findOrAdd(d)
+	a.desired.KeepsData = a.desired.KeepsData || d.KeepsData
 	r.retry(a, d)
 	r.handle(a, lifecycle.Deleted, "")
 	return false, nil

@@ -21,11 +21,11 @@ func (r *Runtime) reportWaiting(a *app) func([]release.Waiting) {
 
 // uninstall deletes the release without the package. Its hooks don't run and its orphans
 // stay.
-func (r *Runtime) uninstall(a *app) task {
+func (r *Runtime) uninstall(a *app, removeObjects uninstaller) task {
 	return task{name: "Uninstall", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, clears: true, writes: true, do: func(ctx context.Context) error {
 		r.Drift.Forget(a.name)
 		r.Health.Forget(a.namespace, a.instance)
-		return r.deleteRelease(ctx, a)
+		return removeObjects(ctx, a)
 	}}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -53,4 +54,17 @@ func (f *ClaimFinder) ListRemaining(ctx context.Context) (names []string, err er
 	}
 	slices.Sort(names)
 	return names, f.readErr
+}
+
+// ListKeptSecrets returns the sorted names of the Secrets that stay with these PVCs.
+func (f *ClaimFinder) ListKeptSecrets(ctx context.Context) (names []string, err error) {
+	secrets, err := f.reader.of(ctx, kinds.Secret, f.namespace, api.LabelInstance+"="+f.instance+","+plan.KeptLabel)
+	if err != nil {
+		return nil, fmt.Errorf("list the Secrets: %w", err)
+	}
+	for _, secret := range secrets {
+		names = append(names, secret.GetName())
+	}
+	slices.Sort(names)
+	return names, nil
 }

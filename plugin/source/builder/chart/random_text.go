@@ -10,6 +10,11 @@ func MakesRandomText(generator string) bool {
 	return strings.HasPrefix(generator, "rand") || slices.Contains([]string{"uuidv4", "shuffle"}, generator)
 }
 
+// MakesPrivateKey reports whether the result of a generator has a new private key.
+func MakesPrivateKey(generator string) bool {
+	return slices.Contains([]string{"genPrivateKey", "genCA", "genSelfSignedCert", "genSignedCert"}, generator)
+}
+
 // textConstants returns the replacements for a text sample. Certificates and hashes of passwords ignore their
 // arguments, so that random text in an argument doesn't change them.
 func (s Sample) textConstants() map[string]any {

@@ -7,11 +7,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// judgeInventory needs the flag for a HelmRelease or a Kustomization whose objects Flux deletes. The inventory may be
-// missing or have a Namespace, so a list without claims proves nothing.
-func (c *check) judgeInventory(o *plan.Object) {
-	text := "deleting it can make Flux delete the objects that it installed" +
-		describeInventoryClaims(kinds.ListInventoryClaims(o.Live)) + ". To keep them, suspend it first"
+// judgeDataDeleter needs the flag for an object whose controller deletes other objects. Its status may lack them, or
+// have a Namespace, so a list without claims proves nothing.
+func (c *check) judgeDataDeleter(o *plan.Object, deleter kinds.DataDeleter) {
+	text := "deleting it can make " + deleter.Action + describeInventoryClaims(deleter.Claims) + ". To keep them, " + deleter.HowToKeep
 	if c.Policy.PruneProtected || !o.Op.Writes() {
 		o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))
 		return

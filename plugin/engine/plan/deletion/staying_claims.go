@@ -1,0 +1,109 @@
+package deletion
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// claimFates tells which PVCs outlive one state of a plan.
+type claimFates struct {
+	*check
+	lost              sets.Set[object.Ref]
+	deletedNamespaces map[string]bool
+	// writers has the desired workloads that write to each PVC.
+	writers map[object.Ref][]*plan.Object
+	indexes map[string]*claimIndex
+}
+
+// claimIndex has the PVCs of one namespace.
+type claimIndex struct {
+	byName   map[string]member
+	byPrefix map[string][]object.Ref
+	readErr  error
+}
+
+func newClaimFates(c *check) *claimFates {
+	f := &claimFates{
+		check:             c,
+		lost:              sets.New[object.Ref](),
+		deletedNamespaces: findDeletedNamespaces(c.plan),
+		writers:           map[object.Ref][]*plan.Object{},
+		indexes:           map[string]*claimIndex{},
+	}
+	for _, o := range c.plan.Objects {
+		f.lost.Insert(o.ListLostClaims()...)
+		if isServer(o.Ref) && !o.IsRemovedFromFiles() {
+			for _, claim := range kinds.ListWrittenClaims(o.Ref, o.Desired.Body) {
+				f.writers[claim] = append(f.writers[claim], o)
+			}
+		}
+	}
+	return f
+}
+
+func isServer(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
+
+func (f *claimFates) index(ctx context.Context, namespace string) *claimIndex {
+	if f.indexes[namespace] != nil {
+		return f.indexes[namespace]
+	}
+	claims, err := f.list(ctx, kinds.PersistentVolumeClaim, namespace)
+	index := &claimIndex{byName: map[string]member{}, byPrefix: map[string][]object.Ref{}, readErr: err}
+	for _, m := range claims {
+		index.byName[m.ref.Name] = m
+		prefix := kinds.TrimOrdinal(m.ref.Name)
+		index.byPrefix[prefix] = append(index.byPrefix[prefix], m.ref)
+	}
+	f.indexes[namespace] = index
+	return index
+}
+
+// stays reports whether a PVC has data, and keeps it. An unreadable PVC counts as bound.
+func (f *claimFates) stays(ctx context.Context, ref object.Ref) bool {
+	if f.deletedNamespaces[ref.Namespace] {
+		return false
+	}
+	index := f.index(ctx, ref.Namespace)
+	if cluster.JudgeRead(index.readErr) != cluster.ReadAnswered {
+		return !f.lost.Has(ref)
+	}
+	claim, exists := index.byName[ref.Name]
+	if !exists || claim.GetDeletionTimestamp() != nil || !kinds.IsBound(claim.Object) {
+		return false
+	}
+	return !f.lost.Has(ref) || (f.SparesClaim != nil && f.SparesClaim(claim.Object))
+}
+
+// listLeftBehind returns the PVCs that stay without an object which has left the files.
+func (f *claimFates) listLeftBehind(ctx context.Context, o *plan.Object) (claims []object.Ref) {
+	candidates := o.ListLostClaims() // the caller may spare them
+	if isServer(o.Ref) {
+		for _, use := range kinds.ListClaimUses(o.Ref, o.Live) {
+			candidates = append(candidates, kinds.NewClaimRef(o.Ref.Namespace, use.Name))
+		}
+		for _, prefix := range kinds.ListClaimPrefixes(o.Live) { // it may have had more replicas
+			candidates = append(candidates, f.index(ctx, o.Ref.Namespace).byPrefix[prefix]...)
+		}
+	}
+	for _, claim := range candidates {
+		if f.stays(ctx, claim) && !f.isPassedOn(claim, o) {
+			claims = append(claims, claim)
+		}
+	}
+	return claims
+}
+
+// isPassedOn reports whether a workload only gets another name. An earlier run may have created its successor.
+func (f *claimFates) isPassedOn(claim object.Ref, old *plan.Object) bool {
+	return slices.ContainsFunc(f.writers[claim], func(next *plan.Object) bool {
+		isNewWriter := !slices.Contains(kinds.ListWrittenClaims(next.Ref, next.ReadCurrent()), claim)
+		return isNewWriter || slices.Equal(kinds.ListImageNames(old.Ref, old.Live), kinds.ListImageNames(next.Ref, next.Desired.Body))
+	})
+}

@@ -1,0 +1,97 @@
+package effects
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+)
+
+const (
+	secondWriterOutcomes = "On the same node, both write and can corrupt the data. On another node, the new Pod waits in vain"
+	secondWriterConsent  = "If the application can share the directory, add the annotation " + plan.AcceptAnnotation + ": " + plan.SecondWriterEffect
+	secondWriterRemedy   = "Set spec.strategy.type: Recreate. " + secondWriterConsent
+)
+
+// findSecondWriters reports the workloads that start a second Pod on a ReadWriteOnce PVC. That mode only keeps out the
+// Pods of other nodes.
+func findSecondWriters(ctx context.Context, cv *clusterView) (out []finding) {
+	for _, c := range cv.ListChanges() {
+		if c.Is(kinds.Deployment, kinds.StatefulSet) && c.After != nil {
+			out = append(out, cv.checkSecondWriter(ctx, c)...)
+		}
+	}
+	reloads := cv.listReloads(ctx)
+	for _, ref := range sortRefs(reloads) {
+		if cv.FindChange(ref).EndsAllPods() {
+			continue
+		}
+		body, _ := cv.FindAfter(ctx, ref) // listReloads has read it
+		reloaded := &plan.Object{Ref: ref, Live: body}
+		for _, f := range cv.warnAboutOverlap(ctx, ref, reloaded.ListOverlappedClaims(), "is restarted by a reloader, and starts") {
+			out = append(out, f.causedBy(reloads[ref]...))
+		}
+	}
+	return out
+}
+
+func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []finding {
+	written := listSharedWrittenClaims(c.Ref, c.After)
+	isNew := func(claim object.Ref) bool { return !slices.Contains(listSharedWrittenClaims(c.Ref, c.Before), claim) }
+	switch {
+	case len(written) == 0:
+		return nil
+	case c.ScalesUp() && kinds.CountReplicas(c.Before) == 1:
+		return cv.reportExclusiveClaim(ctx, c.Ref, written, func(claim string) finding {
+			return warn(c.Ref, "gets more replicas, which all write to the ReadWriteOnce PVC %s. %s. Keep one replica. %s",
+				claim, secondWriterOutcomes, secondWriterConsent)
+		})
+	case c.IsEdit() && c.RestartsPods() && c.CountPodsBefore() > 0 && len(c.ListOverlappedClaims()) > 0:
+		return cv.warnAboutOverlap(ctx, c.Ref, c.ListOverlappedClaims(), "starts")
+	}
+	isRolled := c.Is(kinds.Deployment) && !kinds.IsRecreated(c.After) && kinds.CountReplicas(c.After) == 1
+	if !isRolled || slices.Contains(readAccepted(c.Object), plan.SecondWriterEffect) {
+		return nil
+	}
+	notes := cv.reportExclusiveClaim(ctx, c.Ref, slice.Filter(written, isNew), func(claim string) finding {
+		return inform(c.Ref, "would have two Pods on the ReadWriteOnce PVC %s in each later rollout. %s", claim, secondWriterRemedy)
+	})
+	return slice.Reject(notes, func(f finding) bool { return f.severity == plan.SeverityNotChecked }) // this run starts only one
+}
+
+// listSharedWrittenClaims leaves out the PVCs that each Pod of a StatefulSet has for itself.
+func listSharedWrittenClaims(ref object.Ref, body map[string]any) (claims []object.Ref) {
+	for _, use := range kinds.ListClaimUses(ref, body) {
+		if use.Writes && use.Template == nil {
+			claims = append(claims, kinds.NewClaimRef(ref.Namespace, use.Name))
+		}
+	}
+	return claims
+}
+
+func (cv *clusterView) warnAboutOverlap(ctx context.Context, workload object.Ref, claims []object.Ref, verb string) []finding {
+	return cv.reportExclusiveClaim(ctx, workload, claims, func(claim string) finding {
+		return warn(workload, "%s a new Pod while the old one writes to the ReadWriteOnce PVC %s. %s. %s",
+			verb, claim, secondWriterOutcomes, secondWriterRemedy)
+	})
+}
+
+// reportExclusiveClaim describes the first ReadWriteOnce PVC. With ReadWriteOncePod, no second Pod starts.
+func (cv *clusterView) reportExclusiveClaim(
+	ctx context.Context, workload object.Ref, claims []object.Ref, describe func(claim string) finding,
+) (out []finding) {
+	for _, ref := range claims {
+		claim, err := cv.FindAfter(ctx, ref)
+		switch {
+		case err != nil:
+			out = []finding{notChecked(workload, "a second writer", err)}
+		case kinds.FindExclusiveMode(claim) == kinds.ReadWriteOnce:
+			return []finding{describe(ref.Name)}
+		}
+	}
+	return out
+}
