@@ -13,7 +13,7 @@ import (
 const whyTakenBack = "it has stayed with a PVC"
 
 // TakeBackSecrets gives the Secrets that have stayed with a PVC their live values in place of generated ones. It changes
-// the objects of Results. Only a chart that generates values causes requests, and only for the Secrets that are new to its record.
+// the objects of Results. Only a chart that generates values causes requests, and only for an installation or a new Secret.
 func (s Set) TakeBackSecrets(ctx context.Context) error {
 	for _, result := range s.Results {
 		secrets := s.listNewSecrets(result)
@@ -50,7 +50,7 @@ func (s Set) listNewSecrets(result builder.Result) (secrets []*object.Object) {
 	}
 	for i, o := range result.Objects {
 		entry, _ := rec.Find(o.Ref())
-		if object.IsSecret(o.Body) && entry.ContentHash == "" {
+		if object.IsSecret(o.Body) && (entry.ContentHash == "" || !hasReleases(rec)) {
 			secrets = append(secrets, &result.Objects[i])
 		}
 	}

@@ -106,6 +106,11 @@ func (f *claimFates) findOtherSecrets(
 	for _, o := range f.Desired {
 		decided.Insert(o.Ref())
 	}
+	for _, o := range f.plan.Objects {
+		if o.Ownership.IsReturned || (f.Policy.Restores && plan.IsKeptFor(o.Live, m.Name)) { // the undone run had taken it back
+			decided.Delete(o.Ref)
+		}
+	}
 	for _, o := range departing {
 		decided.Insert(o.Ref)
 	}
@@ -202,6 +207,9 @@ func takeBackSecrets(ctx context.Context, c *check) {
 		}
 		i := slices.IndexFunc(c.plan.Manifests, func(m plan.Manifest) bool { return m.Name == o.Manifest })
 		kept := &c.plan.Manifests[i].KeptSecrets
+		if o.Ownership.IsReturned || slices.ContainsFunc(kept.Secrets, func(s plan.KeptSecret) bool { return s.Ref == o.Ref }) {
+			continue
+		}
 		kept.TakenBack = append(kept.TakenBack, o.Ref)
 		c.NoteFoundClaims(ctx, c.plan, o)
 	}
