@@ -67,8 +67,8 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       containers:
-      - {name: client, {{ include "client" . }}, command: [sh, -c, 'while sleep 0.1; do id=$(cat /proc/sys/kernel/random/uuid);
-          psql -qc "create table if not exists rows (id text); insert into rows values (\$\$$id\$\$)" 2>/dev/null && echo $id; done']}
+      - {name: client, {{ include "client" . }}, command: [sh, -c, 'while sleep 0.1; do id=$(psql -qAtc
+          "create table if not exists rows (id uuid); insert into rows values (gen_random_uuid()) returning id" 2>/dev/null) && echo $id; done']}
 ---
 apiVersion: batch/v1
 kind: Job

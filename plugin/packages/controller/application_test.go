@@ -141,8 +141,9 @@ func TestFinalizersTolerateStaleCache(t *testing.T) {
 				runtime, store := newStub(), status.NewStore(clock.RealClock{}, func(string) {})
 				runtime.removed["demo.shop"] = true
 				store.Set("demo.shop", status.True(status.Loaded))
+				stale := &staleClient{app: app, fault: c.fault}
 				r := &applications{
-					client: &staleClient{app: app, fault: c.fault}, runtime: runtime, store: store,
+					client: stale, uncached: stale, runtime: runtime, store: store,
 					gauge: gauge, clock: clock.RealClock{}, log: slog.New(slog.DiscardHandler),
 				}
 				_, err = r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "demo", Name: "shop"}})

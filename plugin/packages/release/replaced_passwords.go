@@ -100,14 +100,15 @@ func (u *upgrade) findReaderWithData(ctx context.Context, secret object.Ref) (re
 
 // isFromHook reports whether a value of a Secret, in base64, contains a text that a hook has put into the values.
 func (u *upgrade) isFromHook(value string) bool {
-	var steps any
+	var steps []any
 	decoded, err := base64.StdEncoding.DecodeString(value)
 	if err != nil || json.Unmarshal(u.HookValues, &steps) != nil { // the server refuses such a value, or no hook has set any
 		return false
 	}
-	return hasText(steps, func(text string) bool {
+	isPart := func(text string) bool {
 		return len(text) >= minPasswordBytes && (text == value || strings.Contains(string(decoded), text))
-	})
+	}
+	return slices.ContainsFunc(steps, func(step any) bool { return hasText(object.Field(step, "step", "value"), isPart) })
 }
 
 func hasText(value any, matches func(string) bool) bool {

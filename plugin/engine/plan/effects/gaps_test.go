@@ -58,17 +58,19 @@ func TestGapsInTraffic(t *testing.T) {
 func TestGapsInRollouts(t *testing.T) {
 	const (
 		onlyPod  = " Deployment n/web stops its only Pod before a new one is ready: maxUnavailable allows that"
-		ownClaim = " Deployment n/web may wait for its own PVC data, which is ReadWriteOnce: the old Pod stays until a new one is ready. Use the strategy Recreate"
+		ownClaim = " Deployment n/web may wait for its own PVC data, which is ReadWriteOncePod: the old Pod stays until a new one is ready. Use the strategy Recreate"
 		restarts = "info Deployment n/web restarts 1 Pod"
 		stops    = "rollingUpdate: {maxUnavailable: 1}"
 	)
 	image := texts("web-1", "web-2")
+	claimOfOnePod := strings.Replace(dataClaim, "Once", "OncePod", 1)
 	checkScenarios(t, "restart", map[string]scenario{
-		"only Pod":           {files: newWriter(stops), edits: image, others: dataClaim, want: texts("info" + onlyPod)},
-		"new maxUnavailable": {files: newWriter("type: RollingUpdate"), edits: append(image, "type: RollingUpdate", stops), want: texts("warning" + onlyPod)},
-		"own claim":          {files: newWriter("") + dataClaim, edits: image, want: texts(restarts, "info"+ownClaim)},
-		"no longer Recreate": {files: newWriter("type: Recreate"), edits: append(image, "Recreate", "RollingUpdate"), others: dataClaim, want: texts("warning"+ownClaim, restarts)},
-		"shared claim":       {files: newWriter(""), edits: image, others: strings.Replace(dataClaim, "Once", "Many", 1), want: texts(restarts)},
+		"a second writer has its own type": {files: newWriter("") + dataClaim, edits: image, want: texts(restarts)},
+		"only Pod":                         {files: newWriter(stops), edits: image, others: dataClaim, want: texts("info" + onlyPod)},
+		"new maxUnavailable":               {files: newWriter("type: RollingUpdate"), edits: append(image, "type: RollingUpdate", stops), want: texts("warning" + onlyPod)},
+		"own claim":                        {files: newWriter("") + claimOfOnePod, edits: image, want: texts(restarts, "info"+ownClaim)},
+		"no longer Recreate":               {files: newWriter("type: Recreate"), edits: append(image, "Recreate", "RollingUpdate"), others: claimOfOnePod, want: texts("warning"+ownClaim, restarts)},
+		"shared claim":                     {files: newWriter(""), edits: image, others: strings.Replace(dataClaim, "Once", "Many", 1), want: texts(restarts)},
 		"renamed": {
 			files: newWriter("") + dataClaim, edits: texts("Deployment web", "Deployment db"), handsOver: true,
 			want: texts("warning Deployment n/web stops before Deployment n/db starts: both write to PVC data"),
