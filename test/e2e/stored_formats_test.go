@@ -37,6 +37,7 @@ var storedFormats = []storedFormat{
 	{4, "62b333bd"},
 	{5, "b8a5ce8f"},
 	{5, "379a99b1"}, // with more optional fields
+	{5, "2ca403f1"},
 }
 
 // TestStoredFormats opens the records, histories, kept secret values and applications of each format.
@@ -58,12 +59,18 @@ func TestCaptureStoredFormat(t *testing.T) {
 	if program == "" {
 		t.Skip("only `make capture-format` writes a capture")
 	}
-	i := slices.IndexFunc(storedFormats, func(f storedFormat) bool { return strings.HasSuffix(program, f.commit) })
+	i := findStoredFormat(program)
 	require.GreaterOrEqual(t, i, 0, "%s ends with no commit of storedFormats", program)
 	storedFormats[i].runScript(t, newSite(t), "capture-format", program)
 }
 
-// runScript runs a script of formatScriptsDir. The condition [format:3] holds for that format and later ones.
+// findStoredFormat returns the index of the commit with which a text ends, or -1.
+func findStoredFormat(text string) int {
+	return slices.IndexFunc(storedFormats, func(f storedFormat) bool { return strings.HasSuffix(text, f.commit) })
+}
+
+// runScript runs a script of formatScriptsDir. The condition [format:3] holds for that format and later ones, and
+// [since:2ca403f1] for that commit and later ones.
 func (f storedFormat) runScript(t *testing.T, s site, name, program string) {
 	t.Helper()
 	s.unrepeatedScripts = &unrepeatedScripts{}
@@ -75,6 +82,9 @@ func (f storedFormat) runScript(t *testing.T, s site, name, program string) {
 			return s.setUp(env)
 		},
 		Condition: func(condition string) (bool, error) {
+			if commit, isCommit := strings.CutPrefix(condition, "since:"); isCommit {
+				return slices.Index(storedFormats, f) >= findStoredFormat(commit), nil
+			}
 			first, err := strconv.Atoi(strings.TrimPrefix(condition, "format:"))
 			return f.number >= first, err
 		},
