@@ -17,7 +17,7 @@ func BenchmarkContentHash(b *testing.B) {
 func BenchmarkMaskPair(b *testing.B) {
 	body := benchmarkBody(b)
 	for b.Loop() {
-		Default().Pair(body, body)
+		Masker{}.Pair(body, body)
 	}
 }
 

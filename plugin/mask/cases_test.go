@@ -39,12 +39,12 @@ func TestSecretsAreFoundInTheEncodingsOfTemplates(t *testing.T) {
 			secret += pieces[random.IntN(len(pieces))]
 		}
 		secret += "Wk"
-		masker := Masker{Secrets: NewSecrets(secret)}
+		masker := Masker{secrets: NewSecrets(secret)}
 		for name, encode := range encodings {
 			text := "password: " + encode(secret) + " end"
-			require.True(t, masker.Secrets.In(text), "%s: %q", name, text)
+			require.True(t, masker.secrets.In(text), "%s: %q", name, text)
 			require.NotContains(t, masker.Scrub(text), "Zq", "%s: %q", name, text)
-			require.False(t, masker.Secrets.In("password: "+encode(secret[:len(secret)-1])), "%s: a part of %q", name, secret)
+			require.False(t, masker.secrets.In("password: "+encode(secret[:len(secret)-1])), "%s: a part of %q", name, secret)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func TestAnchoredPathsFollowShiftedLists(t *testing.T) {
 	live := decode(`"env":[{"name":"KEY","value":"s3cret"},{"name":"DEBUG","value":"on"}],"args":["s3cret","--new","--a"]`)
 	paths := []object.Path{{"env", "1", "value"}, {"args", "1"}, {"args", "2"}}
 	mask := func(body map[string]any) string {
-		return written(t, Masker{Rules: []Rule{{Paths: AnchorPaths(body, paths)}}}.One(live))
+		return written(t, Masker{rules: []Rule{{Paths: AnchorPaths(body, paths)}}}.One(live))
 	}
 
 	shown := mask(recorded)
@@ -96,7 +96,7 @@ func TestAnItemWithASecretNameKeepsItsOtherSecretsHidden(t *testing.T) {
 	body := map[string]any{"kind": "Users", "users": []any{
 		map[string]any{"name": "first-value", "password": "second-value"}, map[string]any{"name": "guest", "password": "open"},
 	}}
-	shown := written(t, Masker{Secrets: NewSecrets("first-value", "second-value")}.One(body))
+	shown := written(t, Masker{secrets: NewSecrets("first-value", "second-value")}.One(body))
 	assert.NotRegexp(t, "first-value|second-value", shown)
 	assert.Contains(t, shown, `"password":"open"`)
 }

@@ -11,7 +11,7 @@ import (
 func TestGuessDoesntMaskACommandOfTheRun(t *testing.T) {
 	b := shell.Builder{Program: "kubectl tazuna", Spelled: &shell.Commands{}}
 	rollback := b.Plugin("rollback", "wiki", "-n", "wiki")
-	m := Masker{Commands: b.Spelled, Secrets: NewSecrets("from-a-vault")}.With(AsSecret("wiki", "Zx81kkPq7Lm2"))
+	m := Masker{commands: b.Spelled, secrets: NewSecrets("from-a-vault")}.With(AsSecret("wiki", "Zx81kkPq7Lm2"))
 	for text, want := range map[string]string{
 		"user wiki is refused\nNext: " + rollback:   "user <hidden> is refused\nNext: " + rollback,
 		"run `" + rollback + "` as wiki":            "run `" + rollback + "` as <hidden>",

@@ -53,7 +53,7 @@ func TestAnnotationsOfASecret(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			body := annotatedSecret(c.text)
-			shown := object.Field(Default().One(body), "metadata", "annotations", "example.com/any")
+			shown := object.Field(Masker{}.One(body), "metadata", "annotations", "example.com/any")
 			assert.Equal(t, c.hidden, IsMark(shown), shown)
 			assert.True(t, c.hidden || shown == c.text)
 
@@ -74,7 +74,7 @@ func TestLabelsOfASecretShowNoValue(t *testing.T) {
 	body := annotatedSecret("x")
 	metadata, _ := body["metadata"].(map[string]any)
 	metadata["labels"] = map[string]any{"app": "z", "rotation": "S3cretMARK77"}
-	labels := object.Field(Default().One(body), "metadata", "labels")
+	labels := object.Field(Masker{}.One(body), "metadata", "labels")
 	assert.Equal(t, "z", object.Field(labels, "app"))
 	assert.True(t, IsMark(object.Field(labels, "rotation")))
 }
@@ -82,8 +82,8 @@ func TestLabelsOfASecretShowNoValue(t *testing.T) {
 func TestAnnotationsOfOtherKinds(t *testing.T) {
 	body := decode(t, `{"apiVersion": "v1", "kind": "ConfigMap", "data": {"word": "hunter2222"},
 		"metadata": {"name": "a", "annotations": {"former": "{\"data\": {\"word\": \"0ldV4lue\"}}"}}}`)
-	assert.True(t, object.Equal(body, Default().One(body)), "nothing is masked")
-	mask := Default()
-	mask.Rules = append(mask.Rules, Rule{Kind: "ConfigMap", Paths: []object.Path{{"data", "word"}}})
+	assert.True(t, object.Equal(body, Masker{}.One(body)), "nothing is masked")
+	mask := Masker{}
+	mask.rules = append(mask.rules, Rule{Kind: "ConfigMap", Paths: []object.Path{{"data", "word"}}})
 	assert.NotContains(t, encoded(t, mask.One(body)), "0ldV4lue")
 }

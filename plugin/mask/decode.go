@@ -32,7 +32,7 @@ const maxDepth = 4
 
 // markDecoded marks all secrets in a view. It finds them in plain form, escaped (see unescape), in
 // hexadecimal, and in base64 with either alphabet. They may be part of a longer encoded text.
-func (m *matcher) markDecoded(v view, hidden []bool, depth int) {
+func (m matcher) markDecoded(v view, hidden []bool, depth int) {
 	for layer := range v.layers() {
 		m.mark(layer, hidden)
 		if depth == 0 {

@@ -11,7 +11,7 @@ import (
 func ExampleMasker_Pair() {
 	before := map[string]any{"apiVersion": "v1", "kind": "Secret", "data": map[string]any{"password": "b2xk", "user": "bWU="}}
 	after := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"password": "new", "user": "me"}}
-	b, a := mask.Default().Pair(object.FoldStringData(before), object.FoldStringData(after))
+	b, a := mask.Masker{}.Pair(object.FoldStringData(before), object.FoldStringData(after))
 	for _, body := range []map[string]any{b, a} {
 		text, _ := yamlio.Encode(body)
 		fmt.Printf("%s\n", text)

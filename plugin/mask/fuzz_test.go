@@ -23,7 +23,7 @@ func FuzzMask(f *testing.F) {
 	f.Fuzz(func(t *testing.T, seed uint64, shape uint8) {
 		g := secretGenerator{random: rand.New(rand.NewPCG(seed, 1))}
 		before, after := g.object(int(shape)), g.object(int(shape))
-		b, a := Default().Pair(before, after)
+		b, a := Masker{}.Pair(before, after)
 		requireNoRun(t, encoded(t, b)+encoded(t, a), g.secrets)
 
 		whole, err := json.Marshal(before)

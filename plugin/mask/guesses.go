@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
@@ -19,42 +18,30 @@ import (
 //   - A record is more careful, since a rollback can't restore a hash. DropRecorded gives up the guess "shop", because
 //     the record has that word in plain text anyway.
 
-// GuessByName returns the values with secret names, as [FindInFlags] finds them.
+// GuessByName returns the values with secret names, as [FindNamed] finds them.
 func GuessByName(values ...map[string]any) *Secrets {
 	var guesses []string
 	for _, one := range values {
-		for _, text := range FindInFlags(one) {
+		for _, text := range FindNamed(one) {
 			guesses = append(guesses, splitSourceValue(text)...)
 		}
 	}
 	return newSecrets(secretLists{guesses: guesses})
 }
 
-// WithFlagPasswords notes which of the values only the password rule has found in flags, see [FindPasswordsInFlags].
-func (s *Secrets) WithFlagPasswords(values []string) *Secrets {
-	if s == nil || len(values) == 0 {
-		return s
-	}
-	lists := s.secretLists
-	lists.flagPasswords = slices.Concat(lists.flagPasswords, values)
-	return newSecrets(lists)
-}
-
-func (s *Secrets) withoutFlagPasswords() *Secrets {
-	if s == nil || len(s.flagPasswords) == 0 {
-		return s
-	}
-	return s.declared()
+// GuessForMessages is GuessByName for messages only. Use it while the objects with these values are unknown.
+func GuessForMessages(values map[string]any) *Secrets {
+	return newSecrets(secretLists{passwords: FindNamed(values)})
 }
 
 // WithoutGuesses returns a Masker that has only the rules, and the values of secret sources.
 func (m Masker) WithoutGuesses() Masker {
-	m.Secrets = m.Secrets.withoutGuesses()
+	m.secrets = m.secrets.withoutGuesses()
 	return m.WithoutPasswords()
 }
 
 func (s *Secrets) withoutGuesses() *Secrets {
-	if s == nil || len(s.guesses)+len(s.contents) == 0 {
+	if s == nil || !slices.ContainsFunc(s.layers, (*layer).hasGuesses) {
 		return s
 	}
 	return s.sources()
@@ -76,18 +63,19 @@ func (h Hasher) DropRecorded(s *Secrets, bodies []map[string]any) *Secrets {
 	}
 	var texts, names []string
 	for _, body := range bodies {
-		plain := Masker{Rules: h.listHidingRules(body)}.WithoutPasswords().One(body)
+		plain := HideDeclared(body, h.listHidingRules(body))
 		texts = append(texts, slice.Reject(leafTexts(plain), func(text string) bool { return IsMark(text) })...)
 		names = append(names, listPublicNames(body)...)
 	}
 	texts = sortedSet(texts)
-	words := slice.Filter(s.guesses, func(guess string) bool { return isOrdinary(guess, names) })
+	all := joinLists(s.layers)
+	words := slice.Filter(all.guesses, func(guess string) bool { return isOrdinary(guess, names) })
 	recordedWords := findPresent(words, texts, asGuesses)
-	recordedContents := findPresent(s.contents, texts, asContents)
+	recordedContents := findPresent(all.contents, texts, asContents)
 	return newSecrets(secretLists{
-		values:   s.values,
-		guesses:  slice.Reject(s.guesses, sets.New(recordedWords...).Has),
-		contents: slice.Reject(s.contents, sets.New(recordedContents...).Has),
+		values:   all.values,
+		guesses:  slice.Reject(all.guesses, sets.New(recordedWords...).Has),
+		contents: slice.Reject(all.contents, sets.New(recordedContents...).Has),
 	})
 }
 
@@ -109,20 +97,6 @@ func findPresent(candidates, texts []string, compile func([]string) *Secrets) []
 	}
 	half := len(candidates) / 2
 	return slices.Concat(findPresent(candidates[:half], texts, compile), findPresent(candidates[half:], texts, compile))
-}
-
-// listPublicNames returns the name and the namespace of an object, the names that it refers to, and its images.
-func listPublicNames(body map[string]any) []string {
-	ref := object.RefOf(body)
-	names := []string{ref.Name, ref.Namespace}
-	for _, link := range links.Find(ref, body) {
-		names = append(names, link.Target.Name)
-		names = append(names, link.Keys...)
-	}
-	for _, at := range slice.Filter(FindTexts(body), isImageOrContainerName) {
-		names = append(names, leafTexts(at.In(body))...)
-	}
-	return names
 }
 
 // isOrdinary reports whether a value is a common word, or a part of a name that is printed anyway.

@@ -17,10 +17,10 @@ func TestOnlyRulesAndSourcesHideAnImage(t *testing.T) {
 		masker   Masker
 		isHidden bool
 	}{
-		"value of a Secret": {Default().With(AsSecret("webshop1")), false},
-		"secret name":       {Masker{Secrets: GuessByName(map[string]any{"password": "webshop1"})}, false},
-		"secret source":     {Masker{Secrets: NewSecrets("webshop1")}.With(AsSecret("other")), true},
-		"mask rule":         {Default().With(AsSecret("webshop1")).WithRules([]Rule{{Paths: []object.Path{image}}}), true},
+		"value of a Secret": {Masker{}.With(AsSecret("webshop1")), false},
+		"secret name":       {Masker{secrets: GuessByName(map[string]any{"password": "webshop1"})}, false},
+		"secret source":     {Masker{secrets: NewSecrets("webshop1")}.With(AsSecret("other")), true},
+		"mask rule":         {Masker{}.With(AsSecret("webshop1")).WithRules([]Rule{{Paths: []object.Path{image}}}), true},
 	} {
 		masked := c.masker.One(decodeValues(t, shopPod))
 		assert.Equal(t, c.isHidden, IsMark(image.In(masked)), name)
@@ -31,7 +31,7 @@ func TestOnlyRulesAndSourcesHideAnImage(t *testing.T) {
 func TestRecordedWordsAreNoSecrets(t *testing.T) {
 	secret := AsSecret("webshop1", "only-in-the-secret")
 	named := GuessByName(map[string]any{"password": "in-plain-f1le", "token": "webshop1"})
-	guesses := Default().With(secret).Secrets.With(named)
+	guesses := Masker{}.With(secret).secrets.With(named)
 
 	left := Hasher{}.DropRecorded(guesses, []map[string]any{secret, decodeValues(t, shopPod)})
 	assert.False(t, left.In("webshop1-0.1.0"))

@@ -80,6 +80,16 @@ func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
 	return err == nil && sum == stored, err
 }
 
+// MatchesAt is Matches for a record that has hashes at exactly these paths, whichever rules have chosen them.
+func (h Hasher) MatchesAt(body map[string]any, stored string, hidden []object.Path) bool {
+	atPaths := Hasher{Key: h.Key, onlyRules: true, Hide: func(body map[string]any) []Rule { return HidePaths(object.RefOf(body), hidden) }}
+	sum, err := atPaths.Content(body)
+	return err == nil && sum == stored
+}
+
+// HashStored returns the content hash of a result of Keyed.
+func HashStored(keyed map[string]any) (string, error) { return object.Hash(withoutNulls(keyed)) }
+
 // withoutNulls removes nulls from built-in kinds. In a custom resource, a null may have
 // a meaning, so it stays.
 func withoutNulls(body map[string]any) map[string]any {

@@ -1,7 +1,6 @@
 package mask
 
 import (
-	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -174,10 +173,7 @@ func (h Hasher) hashJSON(value any) string {
 	if err != nil {
 		data = nil // not JSON: hashing the whole body fails too
 	}
-	sum := hmac.New(sha256.New, h.Key)
-	sum.Write([]byte(jsonPrefix))
-	sum.Write(data)
-	return keyedPrefix + hex.EncodeToString(sum.Sum(nil))
+	return keyedPrefix + h.hashDigits(append([]byte(jsonPrefix), data...))
 }
 
 // isSecretObject reports whether the values of an object are hashed like those of a
@@ -197,7 +193,5 @@ func (h Hasher) hashBytes(v maskedValue) any {
 	if !ok {
 		data = nil // not JSON: hashing the whole body fails too
 	}
-	sum := hmac.New(sha256.New, h.Key)
-	sum.Write(data)
-	return keyedPrefix + hex.EncodeToString(sum.Sum(nil))
+	return keyedPrefix + h.hashDigits(data)
 }

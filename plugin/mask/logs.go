@@ -66,6 +66,6 @@ func (m Masker) ScrubOutput(text string) string {
 		return text
 	}
 	text = m.Scrub(text)
-	spans := append(findInDocument(text, m.Secrets), findKeyLines(text)...)
+	spans := append(findInDocument(text, m.secrets), findKeyLines(text)...)
 	return hideSpans(text, mergeSpans(spans))
 }

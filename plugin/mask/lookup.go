@@ -3,8 +3,6 @@ package mask
 import (
 	"slices"
 	"strings"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // FindInLookups returns the values of the Secrets among bodies that must be hidden wherever a chart has
@@ -16,10 +14,8 @@ func FindInLookups(bodies []map[string]any, visibleNames []string) (values []str
 		if !isSecretObject(body) || body["type"] == "helm.sh/release.v1" {
 			continue
 		}
-		data, _ := object.FoldStringData(body)["data"].(map[string]any)
-		for key, encoded := range data {
-			content, _ := maskedValue{path: object.Path{"data", key}, value: encoded}.bytes()
-			value := strings.TrimSpace(string(content))
+		for key, content := range decodeSecret(body) {
+			value := strings.TrimSpace(content)
 			if isPasswordLike(key, value) {
 				values = append(values, value)
 			}

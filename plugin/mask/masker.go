@@ -12,23 +12,46 @@ import (
 // Masker hides secret values before an object is printed, logged or added to an error.
 // Values that can't be parsed are hidden completely. The built-in rules apply
 // to the zero value too, so a caller that forgets to pass its masker reveals no Secret.
+//
+// A run gets its Masker from [New]. Other packages can only add to it, so none can lose what the run knows.
 type Masker struct {
-	// Rules select values to hide, in addition to the built-in rules.
-	Rules []Rule
-	// Secrets are values that are hidden wherever they occur.
-	Secrets *Secrets
-	// Commands are those that the run has spelled. Scrub hides no guess in them. It may be nil.
-	Commands *shell.Commands
 	// Show disables masking. It must only be set if the user requests it.
 	Show bool
+	// rules select values to hide, in addition to the built-in rules.
+	rules []Rule
+	// secrets are values that are hidden wherever they occur.
+	secrets *Secrets
+	// commands are those that the run has spelled. Scrub hides no guess in them. It may be nil.
+	commands *shell.Commands
 	// skipsPasswords turns the password rule off.
 	skipsPasswords bool
 }
 
-// Default returns a Masker that knows only the built-in rules. Prefer the masker of the run.
-func Default() Masker { return Masker{} }
+// New returns the masker of a run. commands are those that the run spells.
+func New(commands *shell.Commands) Masker { return Masker{commands: commands} }
 
-func (m Masker) listRules() []Rule { return append(slices.Clip(builtInRules), m.Rules...) }
+// WithSecrets returns a Masker that also hides these values wherever they occur.
+func (m Masker) WithSecrets(more *Secrets) Masker {
+	m.secrets = m.secrets.With(more)
+	return m
+}
+
+// Secrets returns the values that the Masker hides wherever they occur.
+func (m Masker) Secrets() *Secrets { return m.secrets }
+
+// OneByPlace is One without these values. The caller must scrub each text that it takes from the result.
+func (m Masker) OneByPlace(body map[string]any) map[string]any {
+	m.secrets = nil
+	return m.One(body)
+}
+
+// HideDeclared returns a copy of a body with marks in the places of the built-in rules and of these rules. It doesn't
+// depend on a run, so it can check what a record may store.
+func HideDeclared(body map[string]any, rules []Rule) map[string]any {
+	return Masker{rules: rules}.WithoutPasswords().One(body)
+}
+
+func (m Masker) listRules() []Rule { return append(slices.Clip(builtInRules), m.rules...) }
 
 // Pair returns masked copies of two versions of an object. Either may be nil. Keys stay
 // visible.
@@ -85,7 +108,7 @@ func (m Masker) HasRuleFor(body map[string]any) bool {
 // version because it contains a secret, it is hidden in all versions.
 func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...map[string]any) []map[string]any {
 	for _, side := range sides {
-		paths := m.Secrets.paths(side)
+		paths := m.secrets.paths(side)
 		if len(paths) > 0 {
 			extra = append(extra, Rule{Paths: AnchorPaths(side, paths)})
 		}
@@ -99,11 +122,16 @@ func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...ma
 			out[i] = object.Copy(side)
 			seen[i] = map[string]bool{}
 			w.seen = seen[i]
+			w.replace = func(v maskedValue) any {
+				v.body = side
+				return replace(v)
+			}
 			w.object(out[i], kindOr(out[i], hint), nil, extra)
 		}
 	}
 	if len(w.found) > 0 {
 		known := w.known(sides...)
+		w.replace = replace
 		for i := range out {
 			w.seen = seen[i]
 			w.copies(out[i], nil, known)
@@ -179,6 +207,6 @@ func (k kindName) itemKind() kindName {
 
 // WithRules returns a Masker that also has these rules.
 func (m Masker) WithRules(more []Rule) Masker {
-	m.Rules = slices.Concat(m.Rules, more)
+	m.rules = slices.Concat(m.rules, more)
 	return m
 }

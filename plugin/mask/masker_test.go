@@ -52,7 +52,7 @@ func TestMaskerPair(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			before, after := decodeOrNil(t, test.before), decodeOrNil(t, test.after)
-			b, a := Default().Pair(before, after)
+			b, a := Masker{}.Pair(before, after)
 			assert.Equal(t, decodeOrNil(t, test.wantBefore), b)
 			assert.Equal(t, decodeOrNil(t, test.wantAfter), a)
 			assert.Equal(t, decodeOrNil(t, test.before), before, "the argument was changed")
@@ -183,10 +183,10 @@ func TestMaskerOne(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			assert.Equal(t, decode(t, test.want), Default().One(decode(t, test.body)))
+			assert.Equal(t, decode(t, test.want), Masker{}.One(decode(t, test.body)))
 		})
 	}
-	assert.Nil(t, Default().One(nil))
+	assert.Nil(t, Masker{}.One(nil))
 }
 
 func TestMaskerUserRules(t *testing.T) {
@@ -275,15 +275,15 @@ func TestMaskerUserRules(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			m := Default()
-			m.Rules = append(m.Rules, test.rule)
+			m := Masker{}.WithoutPasswords()
+			m.rules = append(m.rules, test.rule)
 			assert.Equal(t, test.want, object.Field(m.One(decode(t, body)), test.path...))
 		})
 	}
 }
 
 func TestMaskerShow(t *testing.T) {
-	m := Default()
+	m := Masker{}
 	m.Show = true
 	body := decode(t, `{"kind":"Secret","data":{"a":"eA=="}}`)
 	shown := m.One(body)
@@ -300,22 +300,22 @@ func TestMaskerMasked(t *testing.T) {
 		`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"annotations":{"werf.io/sensitive":"true"}}}`:         true,
 		`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"annotations":{"werf.io/sensitive-paths":"$.data"}}}`: true,
 	} {
-		assert.Equal(t, want, Default().HasRuleFor(decode(t, body)), body)
+		assert.Equal(t, want, Masker{}.HasRuleFor(decode(t, body)), body)
 	}
 }
 
 // TestMarksRevealNothing checks that the length of a mark depends neither on the value, nor on
 // whether another key has the same value.
 func TestMarksRevealNothing(t *testing.T) {
-	short := Default().One(decode(t, `{"kind":"Secret","stringData":{"a":"1","b":"1"}}`))
-	long := Default().One(decode(t, `{"kind":"Secret","stringData":{"a":"`+strings.Repeat("x", 999)+`","b":"y"}}`))
+	short := Masker{}.One(decode(t, `{"kind":"Secret","stringData":{"a":"1","b":"1"}}`))
+	long := Masker{}.One(decode(t, `{"kind":"Secret","stringData":{"a":"`+strings.Repeat("x", 999)+`","b":"y"}}`))
 	assert.Equal(t, short, long)
 }
 
 func TestNoSecretValueInADiff(t *testing.T) {
 	before := loadCase(t, "secret-before.yaml").Objects[0].Body
 	after := loadCase(t, "secret-after.yaml").Objects[0].Body
-	b, a := Default().Pair(before, after)
+	b, a := Masker{}.Pair(before, after)
 	text := encoded(t, b) + encoded(t, a)
 	for _, secret := range []string{"c3dvcmQ", "swordfish", "first-pass", "Zmlyc3QtcGFzcw", "second-pass", "c2Vjb25kLXBhc3M", "steady-value", "brand-new-value"} {
 		assert.NotContains(t, text, secret)
@@ -328,11 +328,11 @@ func TestNoSecretValueInADiff(t *testing.T) {
 
 func TestSecretInAListIsMasked(t *testing.T) {
 	list := decode(t, `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Secret","metadata":{"name":"boxed"},"stringData":{"pass":"inner-secret-value"}}]}`)
-	assert.NotContains(t, encoded(t, Default().One(list)), "inner-secret-value")
+	assert.NotContains(t, encoded(t, Masker{}.One(list)), "inner-secret-value")
 
 	secret := loadCase(t, "secret-in-list.yaml").Objects[0].Body
 	configMap := loadCase(t, "configmap.yaml").Objects[0].Body
-	b, a := Default().Pair(secret, configMap)
+	b, a := Masker{}.Pair(secret, configMap)
 	assert.NotContains(t, encoded(t, b), "inner-secret-value")
 	assert.Contains(t, encoded(t, a), "db.example", "the ConfigMap's own values are shown")
 }

@@ -10,9 +10,11 @@ import (
 // secret would match parts of many words.
 const minSecretBytes = 4
 
-// matcher finds whole secrets in texts. The cost of a search doesn't depend on the number of secrets,
-// even if they begin alike.
-type matcher struct {
+// matcher finds whole secrets in texts. It has a tree for each layer of a [Secrets].
+type matcher []*patternTree
+
+// patternTree has patterns. The cost of a search doesn't depend on their number, even if they begin alike.
+type patternTree struct {
 	begins [1 << 16 / 8]byte // a bit for the first two bytes, which exclude nearly all positions
 	root   patternNode
 }
@@ -30,7 +32,7 @@ type patternNode struct {
 }
 
 // add adds a pattern exactly as it is.
-func (m *matcher) add(text string, word bool) {
+func (m *patternTree) add(text string, word bool) {
 	if len(text) < minSecretBytes {
 		return
 	}
@@ -45,7 +47,7 @@ func (m *matcher) add(text string, word bool) {
 	n.endsWord = n.endsWord || word
 }
 
-// locateBit returns the place of two bytes in matcher.begins.
+// locateBit returns the place of two bytes in patternTree.begins.
 func locateBit(first, second byte) (index int, bit byte) {
 	return int(first)<<5 | int(second>>3), 1 << (second & 7)
 }
@@ -72,7 +74,7 @@ func (n *patternNode) addChild(text string) *patternNode {
 
 // addSecret adds the patterns of a secret. A search also looks at the layers of a text, which are the results of
 // unescaping it. The secret "50%25" is "50%" in such a layer, so the secret's own layers are patterns too.
-func (m *matcher) addSecret(secret string, word bool) {
+func (m *patternTree) addSecret(secret string, word bool) {
 	for _, spelling := range slices.Compact([]string{secret, strings.ReplaceAll(secret, " ", "+")}) {
 		for layer := range (view{text: spelling}).layers() {
 			m.add(layer.text, word)
@@ -83,7 +85,14 @@ func (m *matcher) addSecret(secret string, word bool) {
 }
 
 // matchLength returns the length of the longest pattern at position i, or 0.
-func (m *matcher) matchLength(text string, i int) int {
+func (m matcher) matchLength(text string, i int) (longest int) {
+	for _, tree := range m {
+		longest = max(longest, tree.matchLength(text, i))
+	}
+	return longest
+}
+
+func (m *patternTree) matchLength(text string, i int) int {
 	if i+minSecretBytes > len(text) {
 		return 0
 	}
@@ -114,7 +123,7 @@ func isWordByte(text string, i int) bool {
 }
 
 // isIn reports whether a layer of a text contains one of the patterns.
-func (m *matcher) isIn(text string) bool {
+func (m matcher) isIn(text string) bool {
 	for layer := range (view{text: text}).layers() {
 		for i := range len(layer.text) {
 			if m.matchLength(layer.text, i) > 0 {
@@ -126,7 +135,7 @@ func (m *matcher) isIn(text string) bool {
 }
 
 // mark marks the bytes of the original text that a view shows as patterns.
-func (m *matcher) mark(v view, hidden []bool) {
+func (m matcher) mark(v view, hidden []bool) {
 	for i := range len(v.text) {
 		size := m.matchLength(v.text, i)
 		if size > 0 {

@@ -19,11 +19,26 @@ const jsonPrefix = "json\x00"
 // Originals has secret values, by the hex digits of their keyed hashes. A value is the input of its hash.
 type Originals map[string][]byte
 
+// original is one of Originals.
+type original []byte
+
+// decodeField returns the value of a field. It reports false for that of a Secret, and for a password.
+func (o original) decodeField() (any, bool) {
+	data, isJSON := bytes.CutPrefix(o, []byte(jsonPrefix))
+	if !isJSON {
+		return nil, false
+	}
+	value, err := object.DecodeValue(data)
+	return value, err == nil
+}
+
 // add adds a value under its hash.
-func (h Hasher) add(to Originals, input []byte) {
+func (h Hasher) add(to Originals, input []byte) { to[h.hashDigits(input)] = input }
+
+func (h Hasher) hashDigits(input []byte) string {
 	sum := hmac.New(sha256.New, h.Key)
 	sum.Write(input)
-	to[hex.EncodeToString(sum.Sum(nil))] = input
+	return hex.EncodeToString(sum.Sum(nil))
 }
 
 func (h Hasher) addJSON(to Originals, value any) {
@@ -32,8 +47,9 @@ func (h Hasher) addJSON(to Originals, value any) {
 	}
 }
 
-// FindOriginals returns the values of a Secret, and those that the rules select. body may be nil.
-func (h Hasher) FindOriginals(body map[string]any, rules []Rule) Originals {
+// FindOriginals returns the values of a Secret, and those that the rules select. With outlines, it also returns the
+// passwords of the texts. body may be nil.
+func (h Hasher) FindOriginals(body map[string]any, rules []Rule, outlines Outlines) Originals {
 	found := Originals{}
 	if body == nil || len(h.Key) == 0 {
 		return found
@@ -52,7 +68,24 @@ func (h Hasher) FindOriginals(body map[string]any, rules []Rule) Originals {
 		return nil
 	}}
 	w.applyKindRules(object.Normalise(object.Copy(body)), kindOr(body, kindName{}), nil)
+	h.addPasswords(found, body, outlines)
 	return found
+}
+
+// addPasswords also follows the outlines, since only another object may show that a word is a password.
+func (h Hasher) addPasswords(to Originals, body map[string]any, outlines Outlines) {
+	if len(outlines) == 0 {
+		return
+	}
+	for _, p := range ListPasswords(body) {
+		h.add(to, []byte(p.Value))
+	}
+	for _, o := range outlines {
+		text, _ := o.Path.In(body).(string)
+		for _, value := range o.extract(text) {
+			h.add(to, []byte(value))
+		}
+	}
 }
 
 // Verify returns stored values under their true hashes, since other users can change them.
@@ -64,18 +97,19 @@ func (h Hasher) Verify(stored Originals) Originals {
 	return verified
 }
 
-// AsFields returns the values of Secrets as other objects repeat them: as text, and in base64.
+// AsFields returns the values of Secrets as other objects repeat them: within a text, as text, and in base64.
 func (h Hasher) AsFields(values Originals) Originals {
 	out := Originals{}
 	for _, input := range values {
+		h.add(out, input)
 		h.addJSON(out, string(input))
 		h.addJSON(out, base64.StdEncoding.EncodeToString(input))
 	}
 	return out
 }
 
-// ListHashes returns the digits of the keyed hashes in a recorded body.
-func ListHashes(recorded map[string]any) (all []string) {
+// listHashes returns the digits of the keyed hashes in a recorded body.
+func listHashes(recorded map[string]any) (all []string) {
 	object.HasScalar(recorded, func(value any) bool {
 		if digits, ok := cutDigits(value); ok {
 			all = append(all, digits)
@@ -93,12 +127,7 @@ func cutDigits(value any) (string, bool) {
 // Reveal returns a copy of a recorded body with the known values in place of their hashes.
 func (o Originals) Reveal(recorded map[string]any) map[string]any {
 	out := revealAll(recorded, func(hash string) (any, bool) {
-		data, isJSON := bytes.CutPrefix(o[strings.TrimPrefix(hash, keyedPrefix)], []byte(jsonPrefix))
-		if !isJSON {
-			return nil, false
-		}
-		value, err := object.DecodeValue(data)
-		return value, err == nil
+		return original(o[strings.TrimPrefix(hash, keyedPrefix)]).decodeField()
 	})
 	if isSecretObject(out) {
 		o.revealData(out, "data", func(input []byte) (string, bool) {

@@ -6,7 +6,7 @@ import (
 )
 
 // findAssignments returns the secret values in NAME=value, name: value, "name":"value", --name value and Bearer value.
-// It reads no format exactly, because a text may be any file, a script or a log.
+// It also finds those of password_syntaxes.go. It reads no format exactly, because a text may be any file, a script or a log.
 func findAssignments(text string, manifest *Secrets) []span {
 	s := assignmentScanner{text: text, manifest: manifest}
 	for line := range strings.Lines(text) {
@@ -35,12 +35,15 @@ type assignmentScanner struct {
 const maxValueBytes = 256
 
 func (s *assignmentScanner) scanLine() {
+	s.scanDirective()
 	for i := max(s.done-s.offset, 1); i < len(s.line); i = max(i+1, s.done-s.offset) {
 		switch s.line[i] {
 		case ':', '=':
 			s.scanAssignment(i)
 		case ' ':
 			s.scanAfterWord(i)
+		case '<':
+			s.scanElement(i)
 		}
 	}
 }
@@ -233,13 +236,15 @@ func (s *assignmentScanner) scanAfterWord(i int) {
 	name := s.line[findWordStart(s.line[:i]):i]
 	isBearer := strings.EqualFold(name, "bearer")
 	isSecretFlag := strings.HasPrefix(name, "--") && mayHaveSecretName([]string{name})
-	if !isBearer && !isSecretFlag {
+	if !isBearer && !isSecretFlag && !isLoginFlag(name) {
 		return
 	}
 	from := len(s.line) - len(strings.TrimLeft(s.line[i:], " "))
 	word := s.readWord(from, maxValueBytes)
 	isQuoted := s.line[from] == '"' || s.line[from] == '\''
 	switch {
+	case isLoginFlag(name):
+		s.scanLogin(from)
 	case isReference(s.line[from:min(len(s.line), from+maxValueBytes)]):
 	case isBearer && (looksRandom(word) || len(word) >= minLineBytes):
 		s.addWord(name, from)

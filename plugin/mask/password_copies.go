@@ -2,6 +2,7 @@ package mask
 
 import (
 	"encoding/json"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,13 +13,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// FindInManifest returns what the password rule must know about the Secrets among bodies: their names, and their
-// generated values. A value that is part of a name or an image is left out.
+// FindInManifest returns what the password rule must know about the Secrets among bodies: their names and keys, and
+// their generated values. A value that is part of a name or an image is left out.
 func FindInManifest(bodies []map[string]any) *Secrets {
 	var lists secretLists
 	for _, body := range bodies {
 		if isSecretObject(body) && body["type"] != "helm.sh/release.v1" {
-			lists.secretNames = append(lists.secretNames, object.RefOf(body).Name)
+			lists.secretNames = append(lists.secretNames, listSecretNames(body)...)
 			lists.copies = append(lists.copies, listGeneratedValues(body)...)
 		}
 	}
@@ -26,14 +27,20 @@ func FindInManifest(bodies []map[string]any) *Secrets {
 	return newSecrets(lists)
 }
 
+// listSecretNames returns the name of a Secret, and those of its keys that have several words.
+func listSecretNames(secret map[string]any) []string {
+	keys := slice.Filter(slices.Collect(maps.Keys(decodeSecret(secret))), func(key string) bool { return strings.ContainsAny(key, "-_.") })
+	return append(keys, object.RefOf(secret).Name)
+}
+
 // FindInRecord is [FindInManifest] for the bodies of a record or a revision, whose Secrets have only hashes. It finds the
-// words of the other objects that have one of these hashes.
+// words of the other bodies that have one of these hashes.
 func (h Hasher) FindInRecord(bodies []map[string]any) *Secrets {
 	var lists secretLists
 	hashes := sets.New[string]()
 	for _, body := range slice.Filter(bodies, isSecretObject) {
-		lists.secretNames = append(lists.secretNames, object.RefOf(body).Name)
-		hashes.Insert(ListHashes(body)...)
+		lists.secretNames = append(lists.secretNames, listSecretNames(body)...)
+		hashes.Insert(listHashes(body)...)
 	}
 	if len(hashes) == 0 || len(h.Key) == 0 {
 		return newSecrets(lists)
@@ -108,14 +115,10 @@ func addRandomWords(words sets.Set[string], text string) {
 
 // listGeneratedValues returns the passwords of a URL or a file instead of the whole value. So a certificate doesn't count.
 func listGeneratedValues(secret map[string]any) (values []string) {
-	for _, field := range []string{"data", "stringData"} {
-		data, _ := secret[field].(map[string]any)
-		for key, encoded := range data {
-			content, _ := maskedValue{path: object.Path{field, key}, value: encoded}.bytes()
-			text := strings.TrimSpace(string(content))
-			values = append(values, text)
-			values = append(values, password{text: text, spans: findInDocument(text, nil)}.listValues()...)
-		}
+	for _, content := range decodeSecret(secret) {
+		text := strings.TrimSpace(content)
+		values = append(values, text)
+		values = append(values, password{text: text, spans: findInDocument(text, nil)}.listValues()...)
 	}
 	return slice.Filter(values, func(value string) bool {
 		return looksRandom(value) && !IsKeyed(value) && !isReference(value)
@@ -154,25 +157,28 @@ func addNames(names sets.Set[string], value any) {
 	}
 }
 
-// compileCopies returns a matcher for the usual spellings of values. That is much faster than unescaping every text.
-func compileCopies(values []string) *matcher {
-	var s Secrets
+// compileCopies returns a tree of the usual spellings of values. That is much faster than unescaping every text.
+func compileCopies(values []string) *patternTree {
+	if len(values) == 0 {
+		return nil
+	}
+	var s layer
 	for _, value := range values {
 		quoted, _ := json.Marshal(value) // a string always encodes
 		for _, spelling := range []string{value, url.QueryEscape(value), url.PathEscape(value), strings.Trim(string(quoted), `"`)} {
-			s.matcher.add(spelling, false)
+			s.tree.add(spelling, false)
 		}
 		s.addEncodings(value)
 	}
-	return &s.matcher
+	return &s.tree
 }
 
 func (s *Secrets) findCopies(text string) (found []span) {
-	if s == nil || len(s.copies) == 0 {
+	if s == nil {
 		return nil
 	}
 	copies := s.copyMatcher()
-	for i := 0; i < len(text); {
+	for i := 0; i < len(text) && len(copies) > 0; {
 		size := copies.matchLength(text, i)
 		if size > 0 {
 			found = append(found, span{from: i, to: i + size, isCopy: true})
@@ -187,16 +193,20 @@ func (s *Secrets) onlyManifest() *Secrets {
 	if s.isEmpty() {
 		return s
 	}
-	return &Secrets{secretLists: secretLists{copies: s.copies, secretNames: s.secretNames}, copyMatcher: s.copyMatcher}
+	return s.mapLayers(func(l *layer) *layer {
+		part := &layer{secretLists: secretLists{copies: l.copies, secretNames: l.secretNames}, copyTree: l.copyTree, messageTree: l.copyTree}
+		part.sources = func() *layer { return part }
+		return part
+	})
 }
 
-// isSecretName reports whether a value names a Secret of the manifest. It may begin with a namespace.
+// isSecretName reports whether a value names a Secret of the manifest, or a key of one. It may begin with a namespace.
 func (s *Secrets) isSecretName(value string) bool {
 	if s == nil {
 		return false
 	}
-	_, found := slices.BinarySearch(s.secretNames, value[strings.LastIndexByte(value, '/')+1:])
-	return found
+	name := value[strings.LastIndexByte(value, '/')+1:]
+	return slices.ContainsFunc(s.layers, func(l *layer) bool { return isInSorted(l.secretNames, name) })
 }
 
 // listQuotablePasswords returns the passwords of the bodies that are hidden in messages too. Others could be any word.

@@ -17,7 +17,7 @@ func (m Masker) findPasswords(body map[string]any) []password {
 	if m.skipsPasswords || body == nil {
 		return nil
 	}
-	return findPasswords(body, m.Secrets)
+	return findPasswords(body, m.secrets)
 }
 
 // replacePasswords applies the password rule to the masked versions of an object. It searches the plain versions, since
@@ -45,7 +45,7 @@ func (m Masker) replacePasswords(plain, masked []map[string]any, seen []map[stri
 		w.rule(side, copies, nil)
 		for _, p := range found[i] {
 			if !seen[i][pathKey(p.path)] {
-				setAt(side, p.path, p.mark(nameSlot(plain[i], p.path), replace))
+				setAt(side, p.path, p.mark(pathKey(nameItems(plain[i], p.path, false)), replace))
 			}
 		}
 	}
@@ -63,21 +63,6 @@ func (p password) mark(slot string, replace func(maskedValue) any) any {
 		mark, _ := markSpan(s).(string)
 		return "<" + strings.TrimPrefix(mark, markArrow) + ">"
 	})
-}
-
-// nameSlot returns a path without positions. An unchanged password then keeps its number if an item is added before it.
-func nameSlot(body map[string]any, path object.Path) string {
-	slot := make(object.Path, len(path))
-	var value any = body
-	for i, step := range path {
-		_, isList := value.([]any)
-		value = object.Child(value, step)
-		slot[i] = step
-		if isList {
-			slot[i], _ = object.Field(value, "name").(string)
-		}
-	}
-	return pathKey(slot)
 }
 
 // setAt replaces a value in place. It does nothing if the parent is missing, as when that is masked completely.

@@ -1,7 +1,6 @@
 package mask
 
 import (
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -11,12 +10,15 @@ import (
 )
 
 // Outline describes a field that a record only hashes because of the password rule. With it, a rollback can restore
-// the host of a URL, and take the unchanged password from the cluster.
+// the host of a URL or the rest of a file, and take the password from the cluster.
 type Outline struct {
 	Path object.Path `json:"path"`
 	// Text is the value with [Hidden] in place of each password.
 	Text string `json:"text"`
-	// NeedsMask is set if the name and the form of the value don't show that it is secret.
+	// Hashes has the digits of a keyed hash for each password, which equal those of a Secret's value. It is optional in
+	// format 5, and empty if the password is the whole value.
+	Hashes []string `json:"hashes,omitempty"`
+	// NeedsMask is set if the name and the form of the value don't show that it is secret. A document is never masked whole.
 	NeedsMask bool `json:"needsMask,omitempty"`
 }
 
@@ -63,7 +65,6 @@ func (all Outlines) Unselected(body map[string]any, rules []Rule) Outlines {
 // hashes, and their revisions stay as they are.
 func (h Hasher) WithoutPasswords() Hasher {
 	h.skipsPasswords = true
-	h.Secrets = h.Secrets.withoutFlagPasswords()
 	return h
 }
 
@@ -75,17 +76,23 @@ func (h Hasher) Outlines(body map[string]any) Outlines {
 		return nil
 	}
 	h.skipsPasswords = true
-	masked := Masker{Rules: h.listHidingRules(body)}.WithoutPasswords().One(body)
+	masked := HideDeclared(body, h.listHidingRules(body))
 	return slice.Filter(all, func(o Outline) bool { return object.Equal(o.Path.In(masked), o.Path.In(body)) })
+}
+
+// ListUnevident returns those of [Hasher.Hidden] that a Masker only finds with a rule.
+func (h Hasher) ListUnevident(body map[string]any) []object.Path {
+	return h.Outlines(body).Evident().Exclude(h.Hidden(body))
 }
 
 func (h Hasher) outlinePasswords(body map[string]any) (all Outlines) {
 	if h.skipsPasswords || h.onlyRules {
 		return nil
 	}
-	search := passwordSearch{manifest: h.Secrets, isForRecord: true}
-	for _, p := range slice.Filter(search.run(body), password.needsHash) {
-		all = append(all, Outline{Path: p.path, Text: hideSpans(p.text, p.spans), NeedsMask: p.hasCopy()})
+	for _, p := range findPasswords(body, h.Secrets) {
+		if !IsKeyed(p.text) {
+			all = append(all, h.outline(p))
+		}
 	}
 	if h.Suspects == nil {
 		return all
@@ -96,66 +103,48 @@ func (h Hasher) outlinePasswords(body map[string]any) (all Outlines) {
 	return all
 }
 
-// Passwords has the passwords of each field in which the password rule finds any.
-type Passwords [][]string
-
-// FindPasswords returns the passwords of live objects.
-func FindPasswords(bodies ...map[string]any) (all Passwords) {
-	manifest := FindInManifest(bodies)
-	for _, body := range bodies {
-		for _, p := range findPasswords(body, manifest) {
-			all = append(all, p.listValues())
-		}
+func (h Hasher) outline(p password) Outline {
+	o := Outline{Path: p.path, Text: hideSpans(p.text, p.spans), NeedsMask: p.hasCopy() && !p.isDocument}
+	if strings.Count(o.Text, Hidden) != len(p.spans) { // the text itself has the placeholder
+		o.Text = Hidden
 	}
-	for _, body := range slice.Filter(bodies, isSecretObject) {
-		for _, value := range listGeneratedValues(body) {
-			all = append(all, []string{value})
-		}
+	if o.Text == Hidden {
+		return o
 	}
-	slices.SortFunc(all, slices.Compare)
-	return slices.CompactFunc(all, slices.Equal)
+	for _, value := range p.listValues() {
+		o.Hashes = append(o.Hashes, h.hashDigits([]byte(value)))
+	}
+	return o
 }
 
-// Fill returns a copy of a recorded body. It replaces a hash by its outline with passwords, if the result has that hash.
-func (h Hasher) Fill(recorded map[string]any, outlines Outlines, known Passwords) map[string]any {
-	out := object.Copy(recorded)
-	for _, o := range outlines {
-		hash := o.Path.In(recorded)
-		if !IsKeyed(hash) {
-			continue
-		}
-		parts := strings.Split(o.Text, Hidden)
-		for _, values := range known {
-			text := interleave(parts, values)
-			if h.hashJSON(text) == hash {
-				setAt(out, o.Path, text)
-				break
-			}
+// IsDocument reports whether the outline has several lines.
+func (o Outline) IsDocument() bool { return strings.Contains(strings.TrimSpace(o.Text), "\n") }
+
+// ListHashes returns the digits of the hashes whose values a recorded body needs. Of a text with an outline, these are
+// only its passwords.
+func (all Outlines) ListHashes(recorded map[string]any) []string {
+	var ofPasswords []string
+	ofFields := sets.New[string]()
+	for _, o := range all {
+		digits, isHash := cutDigits(o.Path.In(recorded))
+		if isHash && len(o.Hashes) > 0 {
+			ofFields.Insert(digits)
+			ofPasswords = append(ofPasswords, o.Hashes...)
 		}
 	}
-	return out
+	return append(slice.Reject(listHashes(recorded), ofFields.Has), ofPasswords...)
 }
 
-// interleave repeats the last value if there are too few.
-func interleave(parts, values []string) string {
-	var out strings.Builder
-	for i, part := range parts {
-		if i > 0 {
-			out.WriteString(values[min(i, len(values))-1])
-		}
-		out.WriteString(part)
+// HidePlain does to a stored body what Keyed does to a desired one. Format 5 allows plain passwords, for example in files.
+// It returns the body with new hashes, their outlines and their values. It returns no outline if nothing is to hide.
+func (h Hasher) HidePlain(stored map[string]any) (keyed map[string]any, added Outlines, values Originals) {
+	added = h.outlinePasswords(stored)
+	if len(added) == 0 {
+		return stored, nil, nil
 	}
-	return out.String()
-}
-
-// WithStandIns returns a copy of a recorded body in which the remaining hashes of texts are replaced by their outlines, with
-// a mark in place of each password. They differ from every live value.
-func (all Outlines) WithStandIns(recorded map[string]any) map[string]any {
-	out := object.Copy(recorded)
-	for _, o := range all.Evident() {
-		if IsKeyed(o.Path.In(recorded)) {
-			setAt(out, o.Path, strings.ReplaceAll(o.Text, Hidden, Value))
-		}
+	keyed = object.Copy(stored)
+	for _, o := range added {
+		setAt(keyed, o.Path, h.hashJSON(o.Path.In(stored)))
 	}
-	return out
+	return keyed, added, h.FindOriginals(stored, HidePaths(object.RefOf(stored), added.Paths()), added)
 }

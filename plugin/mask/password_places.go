@@ -27,14 +27,6 @@ func (p password) hasCopy() bool {
 	return slices.ContainsFunc(p.spans, func(s span) bool { return s.isCopy })
 }
 
-// needsHash reports whether a record must not store the field. A stored hash can prevent a rollback, so a file and a
-// common word aren't hashed.
-func (p password) needsHash() bool {
-	return !IsKeyed(p.text) && slices.ContainsFunc(p.spans, func(s span) bool {
-		return s.isKey || (!p.isDocument && !isOrdinary(p.text[s.from:s.to], nil))
-	})
-}
-
 func (p password) listValues() (values []string) {
 	for _, s := range p.spans {
 		values = append(values, p.text[s.from:s.to])
@@ -54,15 +46,15 @@ const (
 	// annotations may have a document on one line.
 	annotations
 	settings
+	// customFields are those of a custom resource. Like settings, they are named by all their keys.
+	customFields
 )
 
 // passwordSearch visits every value of an object, so it allocates nothing until it finds a password.
 type passwordSearch struct {
 	manifest *Secrets
-	// isForRecord skips the documents that can't need a hash.
-	isForRecord bool
-	steps       []step
-	found       []password
+	steps    []step
+	found    []password
 }
 
 // step is a key, or the position of an item if the key is empty.
@@ -86,6 +78,7 @@ func (s *passwordSearch) run(body map[string]any) []password {
 // visitObject skips the values of a Secret, which are hidden anyway, and the large schemas of definitions.
 func (s *passwordSearch) visitObject(body map[string]any) {
 	kind, _ := body["kind"].(string)
+	group := object.GVKOf(body).Group
 	for key, value := range body {
 		isData := key == "data" || key == "stringData"
 		switch {
@@ -97,11 +90,13 @@ func (s *passwordSearch) visitObject(body map[string]any) {
 		case key == "apiVersion", key == "kind", kind == "CustomResourceDefinition", isData && kind == "Secret":
 		case isData && kind == "ConfigMap":
 			s.visitChild(step{key: key}, value, configData, nil)
-		default:
+		case kinds.IsBuiltIn(group):
 			s.visitChild(step{key: key}, value, anyField, nil)
+		default:
+			s.visitChild(step{key: key}, value, customFields, []string{key})
 		}
 	}
-	if kind == kinds.Application.Kind && object.GVKOf(body).Group == kinds.Application.Group {
+	if kind == kinds.Application.Kind && group == kinds.Application.Group {
 		s.visitSettings(body)
 	}
 }
@@ -131,20 +126,23 @@ func (s *passwordSearch) visitChild(at step, value any, in place, names []string
 	case string:
 		s.visitText(v, in, names)
 	default:
-		s.visitNumber(v, names)
+		s.visitNumber(v, in, names)
 	}
 	s.steps = s.steps[:len(s.steps)-1]
 }
 
 func (s *passwordSearch) visitMapping(mapping map[string]any, in place, names []string) {
 	item, isItem := mapping["name"].(string)
+	if in == customFields && isReferenceMapping(names[len(names)-1], mapping) {
+		in = anyField
+	}
 	for key, value := range mapping {
 		name := key
 		if key == "value" && isItem {
 			name = item
 		}
 		switch {
-		case in == settings:
+		case in == settings, in == customFields && findPlace(key) == anyField && !referenceKey.MatchString(key):
 			s.visitChild(step{key: key}, value, in, extend(names, name))
 		case in == configData, in == variables && (key == "value" || !isItem):
 			s.visitChild(step{key: key}, value, in, []string{name})
@@ -173,26 +171,43 @@ func (s *passwordSearch) visitList(list []any, in place, names []string) {
 	flag := ""
 	for i, item := range list {
 		text, _ := item.(string)
-		if in == arguments && flag != "" && isFlagValue(flag, text, s.manifest) {
+		if spans := s.findAfterFlag(flag, text, list); len(spans) > 0 {
 			s.steps = append(s.steps, step{index: i})
-			s.add(text, []span{{to: len(text), name: flag}}, false)
+			s.add(text, spans, false)
 			s.steps = s.steps[:len(s.steps)-1]
 		} else {
 			s.visitChild(step{index: i}, item, in, names)
 		}
 		flag = ""
-		if strings.HasPrefix(text, "-") && !strings.ContainsAny(text, "= \n") {
+		if in == arguments && strings.HasPrefix(text, "-") && !strings.ContainsAny(text, "= \n") {
 			flag = text
 		}
 	}
 }
 
-func (s *passwordSearch) visitNumber(value any, names []string) {
+// findAfterFlag returns the password in one of the arguments. flag is the one before it, or "".
+func (s *passwordSearch) findAfterFlag(flag, text string, all []any) []span {
+	switch {
+	case flag == "":
+		return nil
+	case isLoginFlag(flag):
+		return findInCurlLogin(text, 0, slices.Contains(all, "curl"))
+	case isFlagValue(flag, text, s.manifest):
+		return []span{{to: len(text), name: flag}}
+	}
+	return nil
+}
+
+func (s *passwordSearch) isSecret(value string, in place, names []string) bool {
+	return len(names) > 0 && isPassword(names, value, s.manifest) && (in != customFields || !mayNameSecret(names, value))
+}
+
+func (s *passwordSearch) visitNumber(value any, in place, names []string) {
 	if len(names) == 0 {
 		return
 	}
 	text, isNumber := object.NumberText(value)
-	if isNumber && isPassword(names, text, s.manifest) {
+	if isNumber && s.isSecret(text, in, names) {
 		s.add(text, []span{{to: len(text)}}, false)
 	}
 }
@@ -200,12 +215,9 @@ func (s *passwordSearch) visitNumber(value any, names []string) {
 func (s *passwordSearch) visitText(text string, in place, names []string) {
 	value := strings.TrimSpace(text)
 	isDocument := strings.Contains(value, "\n")
-	hasName := len(names) > 0 && (!isDocument || in != configData)
-	switch {
-	case IsKeyed(text), hasName && isPassword(names, value, s.manifest):
+	isFile := isDocument && in == configData // its key is the name of the file
+	if IsKeyed(text) || (!isFile && s.isSecret(value, in, names)) {
 		s.add(text, []span{{to: len(text)}}, false)
-		return
-	case isDocument && s.isForRecord && len(findPrivateKeys(text)) == 0:
 		return
 	}
 	spans := findInAnyText(text)
@@ -216,6 +228,7 @@ func (s *passwordSearch) visitText(text string, in place, names []string) {
 		spans = append(spans, findAssignments(text, s.manifest)...)
 	}
 	spans = append(spans, s.manifest.findCopies(text)...)
+	spans = append(spans, findStandIns(text)...)
 	if len(spans) > 0 {
 		s.add(text, mergeSpans(spans), isDocument)
 	}

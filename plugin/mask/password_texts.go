@@ -48,8 +48,10 @@ func hideSpans(text string, spans []span) string {
 	return replaceSpans(text, spans, func(span) string { return Hidden })
 }
 
-// findInAnyText returns the private keys and the passwords of URLs. They are secret wherever they are.
-func findInAnyText(text string) []span { return append(findPrivateKeys(text), findInURLs(text)...) }
+// findInAnyText returns the private keys and the passwords of addresses. They are secret wherever they are.
+func findInAnyText(text string) []span {
+	return slices.Concat(findPrivateKeys(text), findInURLs(text), findInDataSources(text))
+}
 
 // findInDocument also returns the values with secret names. Use it for a file or a log.
 func findInDocument(text string, manifest *Secrets) []span {

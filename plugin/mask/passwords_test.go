@@ -66,6 +66,11 @@ func TestANameHidesItsValueInEachPlace(t *testing.T) {
 		{"DB_SECRET", "shop/db-login", false},
 		{"TLS_SECRET", "of-an-operator", false},
 		{"SECRET_NAME", "other", false},
+		{"APP_KEY", "base64:Zt0aB4nM8cKq7vXw2LpR9sZt0aB4nM8cKq7vXw2LpR9=", true},
+		{"CLIENT_AUTH", "required", false},
+		{"DB_PASSWORD", "ref+vault://shop/db", false},
+		{"DB_PASSWORD_KEY", "db-password", false},
+		{"AUTH", "org.example.auth.PlainLoginModule", false},
 	} {
 		for place, body := range map[string]map[string]any{
 			"variable":     newPod(map[string]any{"env": []any{newVariable(test.name, test.value)}}),
@@ -74,12 +79,13 @@ func TestANameHidesItsValueInEachPlace(t *testing.T) {
 			"ConfigMap":    newConfigMap(map[string]any{test.name: test.value}),
 			"env file":     newConfigMap(map[string]any{"file": "A=1\n" + test.name + "=" + test.value + "\n"}),
 			"Windows file": newConfigMap(map[string]any{"file": "a: 1\r\n" + test.name + ": " + test.value + "\r\n"}),
+			"element":      newConfigMap(map[string]any{"file": "<a>\n  <" + test.name + ">" + test.value + "</" + test.name + ">\n</a>"}),
 			"setting": {
 				"apiVersion": "deckhouse.io/v1alpha1", "kind": "Application",
 				"spec": map[string]any{"settings": map[string]any{"db": map[string]any{test.name: test.value}}},
 			},
 		} {
-			masked := Masker{Secrets: manifest}.One(body)
+			masked := Masker{secrets: manifest}.One(body)
 			assert.Equal(t, test.isHidden, !object.Equal(body, masked), "%s: %s=%s", place, test.name, test.value)
 			assert.Contains(t, written(t, masked), test.name, place)
 			if test.isHidden {
@@ -110,10 +116,17 @@ func TestATextLosesOnlyItsPasswords(t *testing.T) {
 		{"url: redis://:hunter@cache", "url: redis://:#@cache"},
 		{"url: https://abc0123456789abcdef01@git", "url: https://#@git"},
 		{"url: jdbc:db://db/shop?user=ann&password=hunter&ssl=true", "url: jdbc:db://db/shop?user=ann&password=#"},
+		{"<user>ann</user><password>hunter</password>", "<user>ann</user><password>#</password>"},
+		{"<name>db.password</name>\n<value><![CDATA[a<b]]></value>", "<name>db.password</name>\n<value><![CDATA[#]]></value>"},
+		{"source ann:hunter@tcp(db:3306)/shop", "source ann:#@tcp(db:3306)/shop"},
+		{"curl -s -u ann:hunter http://a", "curl -s -u ann:# http://a"},
+		{"curl --user 'ann:a b' http://a", "curl --user 'ann:#' http://a"},
+		{"port 6379\nrequirepass hunter\nMASTERAUTH \"other\"", "port 6379\nrequirepass #\nMASTERAUTH \"#\""},
+		{"  auth_token hunter;\nBindPassword other", "  auth_token #;\nBindPassword #"},
 		{"a: 1\n" + testKey + "\nb: 2", "a: 1\n#\nb: 2"},
 		{"data: " + base64.StdEncoding.EncodeToString([]byte(testKey)) + "\nb: 2", "data: #\nb: 2"},
 	} {
-		got := strings.ReplaceAll(Default().WithoutPasswords().Scrub(hideSpans(test[0], findInDocument(test[0], nil))), Hidden, "#")
+		got := strings.ReplaceAll(Masker{}.WithoutPasswords().Scrub(hideSpans(test[0], findInDocument(test[0], nil))), Hidden, "#")
 		assert.Equal(t, test[1], got)
 	}
 }
@@ -125,6 +138,11 @@ func TestAHarmlessTextStays(t *testing.T) {
 		"auth: failed to connect",
 		`password authentication failed for user "ann"`,
 		"max_tokens: 4096",
+		"  proxy_pass http://backend;\n  fastcgi_pass php:9000;\n  auth_basic_user_file /etc/nginx/users;\n  server_tokens off;",
+		"backend web\n  server a 10.0.0.1:80 check\n  stats realm Statistics\n  http-request auth unless is_known",
+		"token expired\npassword mismatch\nsecret missing\ninvalid token",
+		"docker run -u 1000:1000 web",
+		"<password>${DB_PASSWORD}</password><authMode>required</authMode>",
 		"secrets:",
 		"auth=true,debug=1",
 		"login password= user=ann",
@@ -147,9 +165,9 @@ func TestAHarmlessTextStays(t *testing.T) {
 func TestANamedValueIsOnlyHiddenInItsPlace(t *testing.T) {
 	body := newPod(map[string]any{"image": "postgres:17", "env": []any{newVariable("USER", "postgres"), newVariable("PASSWORD", "postgres")}})
 	want := newPod(map[string]any{"image": "postgres:17", "env": []any{newVariable("USER", "postgres"), newVariable("PASSWORD", "<-- value not shown (#1)")}})
-	assert.Equal(t, want, Default().With(body).One(body))
+	assert.Equal(t, want, Masker{}.With(body).One(body))
 	assert.Equal(t, "no role postgres", Scrub("no role postgres", body))
-	assert.Empty(t, Hasher{}.Hidden(body), "a common word isn't hashed")
+	assert.Len(t, Hasher{}.Hidden(body), 1)
 
 	generated := newPod(map[string]any{"env": []any{newVariable("PASSWORD", "Fi1ePw81kdJ3x")}})
 	assert.Equal(t, "denied <hidden>", ScrubAnswer("denied Fi1ePw81kdJ3x", generated))
@@ -161,7 +179,7 @@ func TestOnlyAChangedPasswordGetsAnotherMark(t *testing.T) {
 		"args": []any{"-v", "--token=same"},
 		"env":  []any{newVariable("NEW", "1"), newVariable("URL", "db://ann:new@b"), newVariable("PASSWORD", "same")},
 	})
-	before, after = Default().Pair(before, after)
+	before, after = Masker{}.Pair(before, after)
 	assert.Equal(t, newPod(map[string]any{
 		"args": []any{"--token=<value not shown (#1)>"},
 		"env":  []any{newVariable("URL", "db://ann:<value not shown (#2)>@a"), newVariable("PASSWORD", "<-- value not shown (#3)")},
@@ -177,7 +195,7 @@ func TestCopiesOfSecretsAreHiddenIfTheyLookGenerated(t *testing.T) {
 		"word": "Kq7v&Xw2LpR9s", "file": "user: ann\npassword: Zt0aB4nM8c", "region": "eu-west-1", "user": "shopkeeper", "tag": "9f8e7d6c5b4a",
 	})
 	pod := newPod(map[string]any{"image": "web:9f8e7d6c5b4a"})
-	masker := Masker{Secrets: FindInManifest([]map[string]any{secret, pod})}
+	masker := Masker{secrets: FindInManifest([]map[string]any{secret, pod})}
 	masked := masker.One(newConfigMap(map[string]any{
 		"a": "x Kq7v&Xw2LpR9s", "b": "Zt0aB4nM8c", "c": "one\nlogin Kq7v%26Xw2LpR9s\n", "open": "eu-west-1 shopkeeper 9f8e7d6c5b4a",
 	}))
@@ -195,46 +213,8 @@ func TestARecordFindsTheCopiesOfItsSecrets(t *testing.T) {
 	secret, err := h.Keyed(newSecret("db", map[string]any{"word": "Kq7vXw2LpR9s"}))
 	require.NoError(t, err)
 	file := newConfigMap(map[string]any{"file": "build a1b2c3d4e5\nlogin ann/Kq7vXw2LpR9s@db\n"})
-	masked := Masker{Secrets: h.FindInRecord([]map[string]any{secret, file})}.One(file)
+	masked := Masker{secrets: h.FindInRecord([]map[string]any{secret, file})}.One(file)
 	assert.Equal(t, "build a1b2c3d4e5\nlogin ann/<value not shown (#1)>@db\n", object.Field(masked, "data", "file"))
-}
-
-func TestARecordHashesFieldsButNotFiles(t *testing.T) {
-	h := Hasher{Key: []byte("key")}
-	body := newConfigMap(map[string]any{
-		"PASSWORD": "hunter", "URL": "db://ann:hunter@a", "file": "a: 1\npassword: hunter\n", "pem": "a: 1\n" + testKey, "ADMIN_PASSWORD": "admin",
-	})
-	outlines := Outlines{
-		{Path: object.Path{"data", "PASSWORD"}, Text: Hidden},
-		{Path: object.Path{"data", "URL"}, Text: "db://ann:<hidden>@a"},
-		{Path: object.Path{"data", "pem"}, Text: "a: 1\n<hidden>"},
-	}
-	assert.Equal(t, outlines, h.Outlines(body))
-	assert.Equal(t, outlines.Paths(), h.Hidden(body))
-	assert.Empty(t, h.WithoutPasswords().Hidden(body))
-
-	keyed, err := h.Keyed(body)
-	require.NoError(t, err)
-	moved := newConfigMap(map[string]any{"OTHER_URL": "db://bob:hunter@b", "key": testKey})
-	assert.Equal(t, body, h.Fill(keyed, outlines, FindPasswords(moved)))
-	assert.Equal(t, keyed, h.Fill(keyed, outlines, FindPasswords(newConfigMap(map[string]any{"URL": "db://ann:other@a"}))))
-
-	h.Secrets = NewSecrets("db://ann")
-	assert.Equal(t, Outlines{outlines[0], outlines[2]}, h.Outlines(body), "an outline would show the value of a secret source")
-}
-
-func TestAHashFromBeforeThePasswordRuleMatches(t *testing.T) {
-	flags := map[string]any{"dbPassword": "old-rule", "stripeKey": "sk_test_0a1b2c3d4e", "sortKey": "name"}
-	assert.Equal(t, []string{"old-rule", "sk_test_0a1b2c3d4e"}, FindInFlags(flags))
-	body := newConfigMap(map[string]any{"a": "old-rule", "b": "sk_test_0a1b2c3d4e", "PASSWORD": "hunter"})
-	earlier, err := Hasher{Key: []byte("key"), Secrets: NewSecrets("old-rule"), skipsPasswords: true}.Content(body)
-	require.NoError(t, err)
-
-	h := Hasher{Key: []byte("key"), Secrets: NewSecrets(FindInFlags(flags)...).WithFlagPasswords(FindPasswordsInFlags(flags))}
-	assert.Len(t, h.Hidden(body), 3)
-	same, err := h.Matches(body, earlier)
-	require.NoError(t, err)
-	assert.True(t, same)
 }
 
 func TestALogLosesAKeyLineByLine(t *testing.T) {
@@ -242,7 +222,7 @@ func TestALogLosesAKeyLineByLine(t *testing.T) {
 		var log LogScrubber
 		var got []string
 		for _, line := range strings.Split(testKey+"\nready", "\n")[skipped:] {
-			got = append(got, log.Scrub(Default(), line))
+			got = append(got, log.Scrub(Masker{}, line))
 		}
 		assert.Equal(t, []string{Hidden, Hidden, "-----END EC PRIVATE KEY-----", "ready"}, got[1-skipped:])
 	}
@@ -260,16 +240,16 @@ func TestOutputLosesAKeyWithoutItsFirstLine(t *testing.T) {
 		digest:              digest,
 		"sum\n" + digest:    "sum\n" + digest,
 	} {
-		assert.Equal(t, want, Default().ScrubOutput(text))
+		assert.Equal(t, want, Masker{}.ScrubOutput(text))
 		assert.Equal(t, text, Masker{Show: true}.ScrubOutput(text))
 	}
 }
 
 func TestOnlyAMaskedObjectGetsTheAnnotation(t *testing.T) {
 	plain := newConfigMap(map[string]any{"mode": "fast"})
-	assert.Equal(t, plain, PreventApply(plain, Default().One(plain)))
+	assert.Equal(t, plain, PreventApply(plain, Masker{}.One(plain)))
 	secret := newSecret("db", map[string]any{"word": "x"})
-	assert.Equal(t, map[string]any{MaskedAnnotation: ""}, object.Field(PreventApply(secret, Default().One(secret)), "metadata", "annotations"))
+	assert.Equal(t, map[string]any{MaskedAnnotation: ""}, object.Field(PreventApply(secret, Masker{}.One(secret)), "metadata", "annotations"))
 }
 
 func FuzzPasswordsInAText(f *testing.F) {
@@ -283,7 +263,7 @@ func FuzzPasswordsInAText(f *testing.F) {
 			end = s.to
 		}
 		body := newPod(map[string]any{"args": []any{text, text}, "env": []any{newVariable("A", text), newVariable(text, text)}})
-		Default().One(body)
+		Masker{}.One(body)
 		Hasher{}.Outlines(body)
 	})
 }
@@ -319,7 +299,7 @@ func TestPasswordRuleRevealsNoPartOfALargerSecret(t *testing.T) {
 	assert.Empty(t, Hasher{Key: make([]byte, 32)}.Outlines(secret))
 
 	settings := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"target": "url=" + url + ";"}}
-	assert.Equal(t, map[string]any{"target": "url=" + Hidden + ";"}, Masker{Secrets: NewSecrets(url)}.Object(settings)["data"])
+	assert.Equal(t, map[string]any{"target": "url=" + Hidden + ";"}, Masker{secrets: NewSecrets(url)}.Object(settings)["data"])
 }
 
 func TestOnlyANewRandomWordMayBeACopyOfAnUnknownSecret(t *testing.T) {

@@ -23,7 +23,7 @@ func TestPropertyFoldingKeepsTheHashOfEachValue(t *testing.T) {
 // TestPropertyMaskKeepsKeys checks that masking is stable, keeps all keys of a masked
 // mapping, and uses equal marks for two equal versions.
 func TestPropertyMaskKeepsKeys(t *testing.T) {
-	m := Default()
+	m := Masker{}
 	forRandomBodies(t, func(t *testing.T, body map[string]any) {
 		b, a := m.Pair(body, object.Copy(body))
 		require.Equal(t, b, a, "equal objects have equal masked forms")

@@ -69,8 +69,10 @@ func (s *schemaSearch) visit(value any, at object.Path, followed []string) {
 
 // FindTexts returns the paths of all strings in a value.
 func FindTexts(value any) []object.Path {
-	return findScalars(value, nil, nil, func(scalar any) bool {
-		_, isText := scalar.(string)
-		return isText
-	})
+	return findScalars(value, nil, nil, isText)
+}
+
+func isText(value any) bool {
+	_, ok := value.(string)
+	return ok
 }

@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
-// Scrub hides the values of bodies that Default masks. See [Masker.Scrub].
+// Scrub hides the values of bodies that the built-in rules mask. See [Masker.Scrub].
 func Scrub(text string, secrets ...map[string]any) string {
-	return Default().Scrub(text, secrets...)
+	return Masker{}.Scrub(text, secrets...)
 }
 
 // ScrubError is Scrub for an error. The masker of the run sees the result again before it is printed.
 func ScrubError(err error, secrets ...map[string]any) error {
-	return Default().ScrubError(err, secrets...)
+	return Masker{}.ScrubError(err, secrets...)
 }
 
 // Scrub hides all masked values of the bodies in a text, in plain, escaped and encoded
 // form (see markDecoded). If a value is a document, its lines and inner values count as
-// secrets too (see splitIntoPieces). It also hides the logins of URLs. It keeps the names of the bodies, as in "Secret shop/db".
+// secrets too (see splitIntoPieces). It also hides the logins of URLs. It keeps the names and images of the bodies.
 //
 // Parts of a secret stay visible. Otherwise an attacker who can influence the text
 // could try parts, see which ones are hidden, and so find the secret step by step. For
@@ -33,7 +33,7 @@ func (m Masker) Scrub(text string, bodies ...map[string]any) string {
 	if m.Show {
 		return text
 	}
-	return hideLogins(m.With(bodies...).Secrets.hideInMessage(text, m.Commands))
+	return hideLogins(m.With(bodies...).secrets.hideInMessage(text, m.commands))
 }
 
 // Scrubber returns a function that does the same as Scrub for many texts.
@@ -57,7 +57,7 @@ func (m Masker) ScrubError(err error, bodies ...map[string]any) error {
 
 // With returns a Masker that hides the masked values of the bodies wherever they occur.
 func (m Masker) With(bodies ...map[string]any) Masker {
-	if m.Show {
+	if m.Show || len(bodies) == 0 { // every printed line is scrubbed
 		return m
 	}
 	var contents []string
@@ -72,13 +72,14 @@ func (m Masker) With(bodies ...map[string]any) Masker {
 		contents = append(contents, slices.DeleteFunc(splitIntoPieces(text), names.Has)...)
 	}
 	passwords := m.listQuotablePasswords(bodies)
-	if len(contents)+len(passwords) > 0 { // every printed line is scrubbed, and a matcher is costly to create
-		added := newSecrets(secretLists{contents: contents, passwords: passwords})
-		added.addObjectNames(bodies)
-		m.Secrets = m.Secrets.With(added)
+	if len(contents)+len(passwords) == 0 && m.secrets == nil {
+		return m
 	}
-	return m
+	return m.WithSecrets(newSecrets(secretLists{contents: contents, passwords: passwords, publicNames: m.secrets.listVisibleNames(bodies)}))
 }
+
+// FindContents returns the values of bodies that the built-in rules mask.
+func FindContents(bodies ...map[string]any) *Secrets { return Masker{}.With(bodies...).secrets }
 
 // hideIn replaces all secrets in a text.
 func (s *Secrets) hideIn(text string) string {
@@ -88,25 +89,25 @@ func (s *Secrets) hideIn(text string) string {
 	return replaceHidden(s.findHidden(text))
 }
 
-// hideInMessage is like hideIn, but keeps the names of known objects, and the commands.
+// hideInMessage is like hideIn, but keeps public names, and the commands.
 func (s *Secrets) hideInMessage(text string, commands *shell.Commands) string {
 	if s == nil || text == "" {
 		return text
 	}
 	text, hidden := s.findHidden(text)
-	if len(s.copies)+len(s.passwords) > 0 {
-		s.messageMatcher().mark(view{text: text}, hidden)
-	}
-	s.keepObjectNames(text, hidden)
+	s.messageMatcher().mark(view{text: text}, hidden)
+	s.keepNames(text, hidden)
 	s.keepCommands(text, hidden, commands)
 	return replaceHidden(text, hidden)
 }
 
 // findHidden replaces the quoted short secrets in a text, and marks the bytes of the other secrets in the result.
 func (s *Secrets) findHidden(text string) (string, []bool) {
-	for secret := range s.short {
-		for _, quote := range []string{`"`, `'`, "`"} {
-			text = strings.ReplaceAll(text, quote+secret+quote, quote+Hidden+quote)
+	for _, l := range s.layers {
+		for secret := range l.short {
+			for _, quote := range []string{`"`, `'`, "`"} {
+				text = strings.ReplaceAll(text, quote+secret+quote, quote+Hidden+quote)
+			}
 		}
 	}
 	hidden := make([]bool, len(text))

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// ScrubAnswer calls [Masker.ScrubAnswer] of Default.
+// ScrubAnswer is [Masker.ScrubAnswer] with only the built-in rules.
 func ScrubAnswer(text string, bodies ...map[string]any) string {
-	return Default().ScrubAnswer(text, bodies...)
+	return Masker{}.ScrubAnswer(text, bodies...)
 }
 
 // ScrubAnswer hides secrets in a message of an API server about these bodies. Servers
@@ -38,7 +38,7 @@ func (m Masker) Hides(body map[string]any) bool {
 	}
 	w := walk{rules: m.listRules(), seen: map[string]bool{}}
 	w.object(body, kindOr(body, kindHint(body)), nil, nil)
-	return w.hasHidden || len(m.Secrets.paths(body)) > 0 || len(m.findPasswords(body)) > 0
+	return w.hasHidden || len(m.secrets.paths(body)) > 0 || len(m.findPasswords(body)) > 0
 }
 
 // openValues collects the keys and values that are visible in the masked body.

@@ -76,8 +76,8 @@ func TestScrubReadsFormerObjects(t *testing.T) {
 }
 
 func TestScrubNeedsTheUsersRules(t *testing.T) {
-	m := Default()
-	m.Rules = append(m.Rules, Rule{Group: "*", Kind: "App", Paths: []object.Path{{"spec", "token"}}})
+	m := Masker{}
+	m.rules = append(m.rules, Rule{Group: "*", Kind: "App", Paths: []object.Path{{"spec", "token"}}})
 	body := decode(t, `{"apiVersion":"x.io/v1","kind":"App","spec":{"token":"tok-123456","port":8080}}`)
 	assert.Equal(t, `<hidden> 8080`, m.Scrub(`tok-123456 8080`, body))
 }

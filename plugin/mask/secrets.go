@@ -1,8 +1,6 @@
 package mask
 
 import (
-	"encoding/base64"
-	"encoding/hex"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,50 +26,21 @@ import (
 // The values that [Masker.With] takes from objects are found anywhere from 4 bytes on. These and guessed values may be
 // ordinary words, so they don't hide the name or the image of a container.
 type Secrets struct {
-	secretLists
-	short   map[string]bool
+	// layers are compiled one by one, so a few more secrets cost little.
+	layers []*layer
+	// matcher is nil if the layers have no values, guesses or contents.
 	matcher matcher
 	// sources returns the Secrets that have only values.
 	sources func() *Secrets
-	// declared returns the Secrets without flagPasswords.
-	declared func() *Secrets
 	// copyMatcher finds copies. messageMatcher also finds passwords.
-	copyMatcher, messageMatcher func() *matcher
+	copyMatcher, messageMatcher func() matcher
 }
 
-// secretLists has secrets by their origin.
-type secretLists struct {
-	// values come from secret sources.
-	values []string
-	// guesses are only likely to be secret, for example because of their names.
-	guesses []string
-	// contents come from the masked places of objects.
-	contents []string
-	// objectNames has texts such as "Secret shop/db", which messages keep. See keepObjectNames.
-	objectNames []string
-	// flagPasswords are a part of values, see WithFlagPasswords.
-	flagPasswords []string
-	// copies and secretNames are for the password rule, see FindInManifest.
-	copies, secretNames []string
-	// passwords are results of the password rule. They are hidden in messages, but not in other objects.
-	passwords []string
-}
+// maxTrees limits the trees that a search visits.
+const maxTrees = 6
 
 // isEmpty reports whether the matcher has nothing to find.
-func (s *Secrets) isEmpty() bool {
-	return s == nil || len(s.values)+len(s.guesses)+len(s.contents) == 0
-}
-
-const (
-	// minSubstringBytes is the minimum length of values that are found inside of words.
-	minSubstringBytes = 8
-	// minLineBytes is the minimum length of a line that counts as a secret by itself.
-	// Templates indent the lines of keys and certificates, so the whole value may not
-	// match.
-	minLineBytes = 16
-	// maxEncodedBytes limits the part of a value whose encodings are kept. It is too long to be guessed.
-	maxEncodedBytes = 256
-)
+func (s *Secrets) isEmpty() bool { return s == nil || len(s.matcher) == 0 }
 
 // NewSecrets returns the values of secret sources, or nil if there is nothing to hide. If a value
 // is a mapping or a list in JSON or YAML, its inner values count too. The lines of a long text also
@@ -85,47 +54,36 @@ func NewSecrets(values ...string) *Secrets {
 }
 
 // newSecrets returns the secrets with these values, or nil if there is nothing to hide.
-func newSecrets(lists secretLists) *Secrets {
-	s := &Secrets{short: map[string]bool{}}
-	s.values = s.addValues(lists.values)
-	s.guesses = s.addValues(lists.guesses)
-	for _, content := range sortedSet(slices.Clone(lists.contents)) {
-		if content != "" && content != Value { // from output that was masked before
-			s.contents = append(s.contents, content)
-			s.add(content, false)
-		}
-	}
-	s.copies = sortedSet(slices.Clone(lists.copies))
-	s.secretNames = sortedSet(slices.Clone(lists.secretNames))
-	s.passwords = sortedSet(slices.Clone(lists.passwords))
-	if s.isEmpty() && len(s.copies)+len(s.secretNames)+len(s.passwords) == 0 {
+func newSecrets(lists secretLists) *Secrets { return stackLayers(compileLayer(lists)) }
+
+// stackLayers skips nil. It returns nil without any layer.
+func stackLayers(layers ...*layer) *Secrets {
+	s := &Secrets{layers: slice.Filter(layers, func(l *layer) bool { return l != nil })}
+	if len(s.layers) == 0 {
 		return nil
 	}
-	s.flagPasswords = lists.flagPasswords
-	s.declared = sync.OnceValue(func() *Secrets {
-		declared := s.secretLists
-		declared.values = slice.Reject(s.values, func(value string) bool { return slices.Contains(s.flagPasswords, value) })
-		declared.flagPasswords = nil
-		return newSecrets(declared)
-	})
-	s.copyMatcher = sync.OnceValue(func() *matcher { return compileCopies(s.copies) })
-	s.messageMatcher = sync.OnceValue(func() *matcher { return compileCopies(slices.Concat(s.copies, s.passwords)) })
-	s.objectNames = sortedSet(slices.Clone(lists.objectNames))
-	s.sources = sync.OnceValue(func() *Secrets { return newSecrets(secretLists{values: s.values}) })
+	s.matcher = s.collectTrees((*layer).valueTree)
+	s.copyMatcher = sync.OnceValue(func() matcher { return s.collectTrees(func(l *layer) *patternTree { return l.copyTree() }) })
+	s.messageMatcher = sync.OnceValue(func() matcher { return s.collectTrees(func(l *layer) *patternTree { return l.messageTree() }) })
+	s.sources = sync.OnceValue(func() *Secrets { return s.mapLayers(func(l *layer) *layer { return l.sources() }) })
 	return s
 }
 
-// addValues returns the values that it has added.
-func (s *Secrets) addValues(values []string) (added []string) {
-	for _, value := range sortedSet(slices.Clone(values)) {
-		bare := strings.TrimSpace(value)
-		if isDistinctive(bare) {
-			added = append(added, value)
-			s.add(bare, len(bare) < minSubstringBytes)
-			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
+func (s *Secrets) collectTrees(find func(*layer) *patternTree) (trees matcher) {
+	for _, l := range s.layers {
+		if tree := find(l); tree != nil {
+			trees = append(trees, tree)
 		}
 	}
-	return added
+	return trees
+}
+
+func (s *Secrets) mapLayers(convert func(*layer) *layer) *Secrets {
+	layers := make([]*layer, len(s.layers))
+	for i, l := range s.layers {
+		layers[i] = convert(l)
+	}
+	return stackLayers(layers...)
 }
 
 // isDistinctive reports whether a value isn't one of the few words that occur in every file.
@@ -145,84 +103,34 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 	case more == nil || more == s:
 		return s
 	}
-	return Join([]*Secrets{s, more})
+	isKnown := func(l *layer) bool { return slices.Contains(s.layers, l) }
+	layers := slices.Concat(s.layers, slice.Reject(more.layers, isKnown))
+	if len(layers) <= maxTrees {
+		return stackLayers(layers...)
+	}
+	slices.SortStableFunc(layers, func(a, b *layer) int { return b.count() - a.count() })
+	smallest := compileLayer(joinLists(layers[maxTrees-1:]))
+	return stackLayers(append(layers[:maxTrees-1], smallest)...)
 }
 
-// Join returns the union of many sets of secrets.
+// Join returns the union of many sets of secrets. It compiles them once.
 func Join(all []*Secrets) *Secrets {
+	all = slice.Filter(all, func(s *Secrets) bool { return s != nil })
 	if len(all) == 1 {
 		return all[0]
 	}
-	var joined secretLists
+	var layers []*layer
 	for _, s := range all {
-		if s != nil {
-			joined.values = append(joined.values, s.values...)
-			joined.guesses = append(joined.guesses, s.guesses...)
-			joined.contents = append(joined.contents, s.contents...)
-			joined.objectNames = append(joined.objectNames, s.objectNames...)
-			joined.flagPasswords = append(joined.flagPasswords, s.flagPasswords...)
-			joined.copies = append(joined.copies, s.copies...)
-			joined.secretNames = append(joined.secretNames, s.secretNames...)
-			joined.passwords = append(joined.passwords, s.passwords...)
-		}
+		layers = append(layers, s.layers...)
 	}
-	return newSecrets(joined)
+	return newSecrets(joinLists(layers))
 }
 
-func (s *Secrets) add(value string, word bool) {
-	if len(value) < minSecretBytes {
-		s.short[value] = true
-		s.short[base64.StdEncoding.EncodeToString([]byte(value))] = true
-		return
-	}
-	s.matcher.addSecret(value, word)
-}
+// Scrub hides these secrets in a text. It is for a text that is stored, or that the masker of the run sees afterwards.
+func (s *Secrets) Scrub(text string) string { return Masker{secrets: s}.Scrub(text) }
 
-// addEncodings adds the encoded forms of a value, because decoding every word of every object would
-// be slow. spellings are variants that are only searched in base64.
-func (s *Secrets) addEncodings(value string, spellings ...string) {
-	if len(value) < minSecretBytes {
-		return
-	}
-	if len(value) > maxEncodedBytes {
-		value = value[:maxEncodedBytes]
-		spellings = nil
-	}
-	word := len(value) < minSubstringBytes
-	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))
-	for _, spelling := range append(spellings, value) {
-		forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(spelling)))
-	}
-	if !word {
-		forms = append(forms, insideBase64(value)...)
-	}
-	for _, form := range forms {
-		s.matcher.add(form, word)
-	}
-}
-
-// numberForms returns the notations that YAML and Helm's templates use for a number.
-func numberForms(value string) []string {
-	number, err := strconv.ParseFloat(value, 64)
-	if err != nil {
-		return nil
-	}
-	return []string{strconv.FormatFloat(number, 'f', -1, 64), strconv.FormatFloat(number, 'g', -1, 64)}
-}
-
-// insideBase64 returns the characters of a value in the base64 of a longer text. Base64
-// encodes groups of three bytes, so there is one result for each position in a group.
-func insideBase64(value string) []string {
-	var forms []string
-	for skipped, first := range []int{0, 2, 3} {
-		data := append(make([]byte, skipped), value...)
-		last := len(data) * 8 / 6
-		for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
-			forms = append(forms, encoding.EncodeToString(data)[first:last])
-		}
-	}
-	return forms
-}
+// ScrubError is Scrub for an error, see [Masker.ScrubError].
+func (s *Secrets) ScrubError(err error) error { return Masker{secrets: s}.ScrubError(err) }
 
 // splitSourceValue returns a value with its inner values and lines.
 func splitSourceValue(value string) []string {
@@ -264,7 +172,9 @@ func (s *Secrets) In(value any) bool {
 }
 
 func (s *Secrets) isInText(text string) bool {
-	return s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || (len(s.contents) > 0 && s.hideIn(text) != text)
+	isShort := slices.ContainsFunc(s.layers, func(l *layer) bool { return l.short[strings.TrimSpace(text)] })
+	hasContents := slices.ContainsFunc(s.layers, func(l *layer) bool { return len(l.contents) > 0 })
+	return isShort || s.matcher.isIn(text) || (hasContents && s.hideIn(text) != text)
 }
 
 // paths returns the paths of all values in the bodies. The fields that identify an

@@ -111,8 +111,8 @@ const tower = `{"apiVersion": "demo.example/v1", "kind": "Tower",
 	"spec": {"postgres": {"host": "db", "password": "hunter2222"}, "env": [{"name": "A", "value": "b"}, {"name": "P", "value": "hunter2222"}]}}`
 
 func TestMaskerHidesSecretsInAnyKind(t *testing.T) {
-	mask := Default()
-	mask.Secrets = NewSecrets("hunter2222")
+	mask := Masker{}
+	mask.secrets = NewSecrets("hunter2222")
 	changed := strings.ReplaceAll(tower, "hunter2222", "0ldv4lue99")
 	before, after := mask.Pair(decode(t, changed), decode(t, tower))
 	for _, side := range []map[string]any{before, after} {
@@ -175,7 +175,7 @@ func TestNoSecretIsShownFromAnyPlace(t *testing.T) {
 		if g.random.IntN(2) == 0 {
 			body = map[string]any{"apiVersion": "x.io/v1", "kind": "X", "metadata": map[string]any{"name": "a", "annotations": map[string]any{"k": value, "open": "a"}}}
 		}
-		mask := Masker{Secrets: NewSecrets(secret)}
+		mask := Masker{secrets: NewSecrets(secret)}
 		text := encoded(t, mask.One(body))
 		require.Contains(t, text, `"open":"a"`)
 		require.NotContains(t, text, strings.Trim(written(t, value), `"`), "notation %d of %q", notation, secret)

@@ -49,7 +49,7 @@ func (t *Tracker) AddTo(m Masker) Masker {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	m.Secrets = m.Secrets.With(t.compile())
+	m.secrets = m.secrets.With(t.compile())
 	return m
 }
 
@@ -118,7 +118,7 @@ func (t *Tracker) NoteNames(rendered []map[string]any) {
 // NoteSecrets finds the values that the Secrets among bodies contain, in any encoding. It only searches for the values
 // that isCandidate selects.
 func (t *Tracker) NoteSecrets(bodies []map[string]any, values map[string]any, isCandidate func(keys []string, text string) bool) {
-	bodies = slice.Filter(bodies, Default().HasRuleFor)
+	bodies = slice.Filter(bodies, Masker{}.HasRuleFor)
 	if t == nil || len(bodies) == 0 {
 		return
 	}
@@ -140,7 +140,7 @@ func (t *Tracker) addPaths(bodies []map[string]any, values map[string]any, isCan
 		return
 	}
 	var contents []string
-	for _, value := range Default().secretValues(bodies) {
+	for _, value := range (Masker{}).secretValues(bodies) {
 		contents = append(contents, string(value))
 	}
 	for _, text := range findPresent(slices.Collect(maps.Keys(places)), contents, t.compileWithPieces) {
@@ -150,8 +150,7 @@ func (t *Tracker) addPaths(bodies []map[string]any, values map[string]any, isCan
 
 func (t *Tracker) resetMatcher() {
 	t.compile = sync.OnceValue(func() *Secrets {
-		lookups := Default().With(AsSecret(t.lookups))
-		return t.compileWithPieces(t.texts).With(lookups.Secrets)
+		return t.compileWithPieces(t.texts).With(FindContents(AsSecret(t.lookups)))
 	})
 }
 

@@ -61,7 +61,7 @@ func TestTrackerFindsTheValuesThatReachASecret(t *testing.T) {
 	tracker.NoteSecrets(rendered, values, func(keys []string, _ string) bool { return keys[0] != "setting" })
 	tracker.NoteValues(decodeValues(t, "{cookie: c00kie-two}"))
 
-	masker := tracker.AddTo(Default())
+	masker := tracker.AddTo(Masker{})
 	for _, secret := range []string{"c00kie-one", "c00kie-two", "salt-and-pepper", "a&b=c/d+e1"} {
 		assert.Equal(t, Hidden, masker.Scrub(secret))
 	}
@@ -75,7 +75,7 @@ func TestTrackerDropsTheOldestSecretsFirst(t *testing.T) {
 	for i := range 100 {
 		tracker.NoteValues(map[string]any{"password": "open-sesame", "token": newToken(i)})
 	}
-	secrets := tracker.AddTo(Default()).Secrets
+	secrets := tracker.AddTo(Masker{}).Secrets()
 	assert.True(t, secrets.In("open-sesame"))
 	assert.True(t, secrets.In(newToken(90)))
 	assert.False(t, secrets.In(newToken(0)))
@@ -86,5 +86,5 @@ func TestTrackerRemembersLookups(t *testing.T) {
 	tracker.NoteLookups([]string{"before-rotation"})
 	tracker.NoteLookups([]string{"after-rotation"})
 	tracker.NoteValues(map[string]any{"password": strings.Repeat("x", maxEarlierBytes)})
-	assert.Equal(t, "<hidden>, <hidden>", tracker.AddTo(Default()).Scrub("before-rotation, after-rotation"))
+	assert.Equal(t, "<hidden>, <hidden>", tracker.AddTo(Masker{}).Scrub("before-rotation, after-rotation"))
 }

@@ -13,6 +13,8 @@ import (
 type maskedValue struct {
 	path  object.Path
 	value any
+	// body is the plain object. It is only set for a walk that compares versions.
+	body map[string]any
 }
 
 // slot identifies the place of the value when two versions are compared. A key of a
@@ -24,7 +26,23 @@ func (v maskedValue) slot() string {
 		path[n-2] = "data"
 		return pathKey(path)
 	}
-	return pathKey(v.path)
+	return pathKey(nameItems(v.body, v.path, true))
+}
+
+// nameItems returns a path with the names of list items in place of their positions. An unchanged value then keeps
+// its number if an item is added before it. keepsPositions says whether items without names stay apart.
+func nameItems(body map[string]any, path object.Path, keepsPositions bool) object.Path {
+	named := slices.Clone(path)
+	var value any = body
+	for i, step := range path {
+		_, isList := value.([]any)
+		value = object.Child(value, step)
+		name, hasName := object.Field(value, "name").(string)
+		if isList && (hasName || !keepsPositions) {
+			named[i] = name
+		}
+	}
+	return named
 }
 
 // bytes returns the content of the value: decoded base64 in data, otherwise the text
@@ -60,4 +78,9 @@ func sortedKeys(m map[string]any) []string {
 func sortedSet(texts []string) []string {
 	slices.Sort(texts)
 	return slices.Compact(texts)
+}
+
+func isInSorted(list []string, text string) bool {
+	_, found := slices.BinarySearch(list, text)
+	return found
 }

@@ -42,14 +42,14 @@ func ScrubValue[T any](m Masker, value T) T {
 		if m.Show {
 			return text, ok
 		}
-		return m.Secrets.hideIn(text), ok
+		return m.secrets.hideIn(text), ok
 	})
 }
 
 // Object returns a copy of one object for reading. Passwords and the places that a rule selects are marked. In all
 // other strings, only the secrets themselves are hidden.
 func (m Masker) Object(body map[string]any) map[string]any {
-	marker := Masker{Rules: m.Rules, Secrets: m.Secrets.onlyManifest(), Show: m.Show}
+	marker := Masker{rules: m.rules, secrets: m.secrets.onlyManifest(), Show: m.Show}
 	return ScrubValue(m, marker.One(m.scrubAroundPasswords(body)))
 }
 

@@ -37,7 +37,7 @@ func TestNumbersAreSecretsToo(t *testing.T) {
 }
 
 func TestAScrubbedErrorCantBeUnwrapped(t *testing.T) {
-	masker, cause := Default().With(AsSecret("hunter22")), errors.New("hunter22 is wrong")
+	masker, cause := Masker{}.With(AsSecret("hunter22")), errors.New("hunter22 is wrong")
 	err := masker.ScrubError(cause)
 	require.EqualError(t, err, "<hidden> is wrong")
 	require.NotErrorIs(t, err, cause)
@@ -51,7 +51,7 @@ func TestValuesWithoutASchema(t *testing.T) {
 		written(t, ByName(values)))
 	assert.JSONEq(t, `{"db": {"password": "<value not shown>", "host": "<value not shown>", "url": "<value not shown>", "port": 1}, "tokens": "<value not shown>", "none": ""}`,
 		written(t, Texts(values)))
-	assert.ElementsMatch(t, []any{int64(7), "pw12", []any{"a"}}, FindByName(values))
+	assert.ElementsMatch(t, []string{"pw12"}, FindNamed(values), "shorter values occur in too many texts")
 	assert.Equal(t, []any{Value, nil, map[string]any{"a": Value}}, Scalars([]any{true, nil, map[string]any{"a": "b"}}))
 }
 
@@ -80,7 +80,7 @@ func TestLookedUpValues(t *testing.T) {
 }
 
 func TestBuiltInRulesApplyToEveryMasker(t *testing.T) {
-	for _, m := range []Masker{{}, {Rules: []Rule{{Kind: "Other"}}}} {
+	for _, m := range []Masker{{}, {rules: []Rule{{Kind: "Other"}}}} {
 		assert.Equal(t, "got "+Hidden, m.Scrub("got open-sesame", AsSecret("open-sesame")))
 	}
 }

@@ -98,6 +98,8 @@ type Run struct {
 	Session     string    `json:"session,omitempty"`
 	// ListsHidden says that the run has left AnnotationHiddenValues complete.
 	ListsHidden bool `json:"listsHidden,omitempty"`
+	// HidesPasswords says that neither the record nor its history has a plain password. It is optional in format 5.
+	HidesPasswords bool `json:"hidesPasswords,omitempty"`
 	Origin
 	// IsCancelled is set if the user has stopped the run. OldCopy is that of the Record.
 	IsCancelled bool     `json:"cancelled,omitempty"`

@@ -96,7 +96,6 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 		if !lazy {
 			e.Body = e.LastApplied()
 			e.packed = nil
-			e.Outlines = nil
 		}
 		if r.Entries[i].Secrecy == HiddenPending {
 			e.Secrecy = HiddenPending

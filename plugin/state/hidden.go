@@ -69,11 +69,32 @@ func (e Entry) HidesLike(body map[string]any, h mask.Hasher) bool {
 	return len(readable) == 0 || len(h.Outlines(body).Exclude(readable.Paths())) == 0
 }
 
-// FindInSecrets returns the names of the Secrets among entries, and the copies of their values in the other entries.
-func FindInSecrets(entries []Entry, h mask.Hasher) *mask.Secrets {
-	bodies := make([]map[string]any, len(entries))
-	for i, e := range entries {
-		bodies[i] = e.LastApplied()
+// Reveals reports whether the entry has plain text of a body in a place that the rules or secret sources of h hide.
+func (e Entry) Reveals(body map[string]any, h mask.Hasher) bool {
+	readable := slice.Reject(e.Outlines, func(o mask.Outline) bool { return o.Text == mask.Hidden })
+	hashed := readable.Exclude(e.Hidden)
+	return slices.ContainsFunc(h.WithoutPasswords().Hidden(body), func(p object.Path) bool {
+		return !slices.ContainsFunc(hashed, func(other object.Path) bool { return slices.Equal(p, other) })
+	})
+}
+
+// Unfold returns the last-applied object for comparing and showing, see [mask.Outlines.Unfold].
+func (e Entry) Unfold() map[string]any { return e.Outlines.Unfold(e.LastApplied()) }
+
+// ListHashes returns the hashes of the values that a rollback to the entry needs.
+func (e Entry) ListHashes() []string { return e.Outlines.ListHashes(e.LastApplied()) }
+
+// FindOriginals returns the values of another version of the object that may have one of ListHashes. body may be nil.
+func (e Entry) FindOriginals(body map[string]any, h mask.Hasher) mask.Originals {
+	return h.FindOriginals(body, e.HiddenPaths(), e.Outlines)
+}
+
+// FindInSecrets returns the names of the Secrets among entries, and the copies of their values in the other entries and
+// in further bodies.
+func FindInSecrets(entries []Entry, h mask.Hasher, further ...map[string]any) *mask.Secrets {
+	bodies := slices.Clone(further)
+	for _, e := range entries {
+		bodies = append(bodies, e.LastApplied())
 	}
 	return h.FindInRecord(bodies)
 }

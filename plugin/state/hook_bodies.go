@@ -23,9 +23,10 @@ const (
 
 // HookBody is a hook of the last successful apply. It is no entry, so only a diff uses it.
 type HookBody struct {
-	// Body and Hidden are as in Entry.
-	Body   map[string]any `json:"body"`
-	Hidden []object.Path  `json:"hidden,omitempty"`
+	// Body, Hidden and Outlines are as in Entry.
+	Body     map[string]any `json:"body"`
+	Hidden   []object.Path  `json:"hidden,omitempty"`
+	Outlines mask.Outlines  `json:"outlines,omitempty"`
 	// Template is the name of the chart's file.
 	Template string `json:"template,omitempty"`
 }
@@ -36,7 +37,11 @@ func PackHook(body map[string]any, template string, hasher mask.Hasher) ([]byte,
 	if err != nil {
 		return nil, err
 	}
-	stored := HookBody{Body: keyed, Hidden: hasher.Hidden(body), Template: template}
+	stored := HookBody{Body: keyed, Hidden: hasher.Hidden(body), Outlines: hasher.Outlines(body), Template: template}
+	return stored.pack()
+}
+
+func (stored HookBody) pack() ([]byte, error) {
 	if !IsStorable(stored.Body, stored.Hidden) {
 		return nil, errors.New("it may have a secret value without a hash")
 	}

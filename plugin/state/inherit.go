@@ -25,6 +25,7 @@ func (s *Session) Inherit(old *Record) {
 	s.mu.Lock()
 	s.inherited = from.LastRun
 	s.hasChanges = true
+	s.hidesPasswords = s.hidesPasswords && !old.MayHavePlainPasswords()
 	s.inheritedFreeze = old.Freeze
 	if old.RecordNamespace == s.record.RecordNamespace { // a record must not make a run change one in another namespace
 		s.oldCopy = &OldCopy{old.Manifest, old.Qualifier, old.name, old.LastRun.Time}

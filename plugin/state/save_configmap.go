@@ -166,6 +166,7 @@ func (s *Session) describeRun(result string) Run {
 	}
 	run.Session = s.lease.session
 	run.ListsHidden = s.listsHidden()
+	run.HidesPasswords = s.hidesPasswords
 	run.Environment = s.record.Qualifier
 	run.Format = currentFormat
 	run.OldCopy = s.oldCopy

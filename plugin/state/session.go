@@ -55,6 +55,8 @@ type Session struct {
 	isCancelled func() bool
 	// hiding has the objects in which this run is going to hide further values.
 	hiding map[object.Ref]bool
+	// hidesPasswords is the next value of Run.HidesPasswords.
+	hidesPasswords bool
 	// outdatedUIDs are the marks of ExpectNewUID.
 	outdatedUIDs []string
 	// savedRenderings are the renderings in the cluster.
@@ -76,6 +78,7 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 		}
 	}
 	s.record = g.open(at)
+	s.hidesPasswords = !s.record.MayHavePlainPasswords()
 	if len(s.draft.shards) == 0 {
 		return nil
 	}

@@ -18,9 +18,8 @@ const hashedValue = "hmac:"
 // hidden paths are secret too. Callers hash secret values first, so this is a second check. In
 // doubt the body isn't recorded, which only makes the next diff less precise.
 func IsStorable(body map[string]any, hidden []object.Path) bool {
-	masker := mask.Default().WithoutPasswords() // a record has texts of several lines, and entries without outlines have plain passwords
-	masker.Rules = append(masker.Rules, mask.HidePaths(object.RefOf(body), hidden)...)
-	if IsHiddenByAnnotation(body) || !hashedWhereMasked(body, masker.One(body)) {
+	masked := mask.HideDeclared(body, mask.HidePaths(object.RefOf(body), hidden))
+	if IsHiddenByAnnotation(body) || !hashedWhereMasked(body, masked) {
 		return false
 	}
 	if !strings.EqualFold(object.RefOf(body).Kind, "Secret") {

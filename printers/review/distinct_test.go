@@ -49,7 +49,7 @@ func compareTexts(t *testing.T, before, after string) *report.Plan {
 		require.NoError(t, err)
 		return set.Objects
 	}
-	return report.New(planner.Against(load(after), load(before), nil, nil), mask.Default())
+	return report.New(planner.Against(load(after), load(before), nil, nil), mask.New(nil))
 }
 
 func viewChange(t *testing.T, before, after string) string {

@@ -112,7 +112,7 @@ func TestOneMoreChangedLeafAppearsOrIsCounted(t *testing.T) {
 	classes := map[string]int{}
 	for range 100 {
 		next := &release{isNew: true, needleAt: 1 + random.IntN(old.leaves)}
-		r := report.New(planner.Against(next.load(t), before, nil, nil), mask.Default())
+		r := report.New(planner.Against(next.load(t), before, nil, nil), mask.New(nil))
 		classes[next.class]++
 		descriptions := releaseSchemas * releaseFields
 		if next.class == "new description" {

@@ -38,7 +38,7 @@ func maskedUpdate(before, after map[string]any, differences ...plan.Difference) 
 	case after == nil:
 		o.Op = plan.OpDelete
 	}
-	o.Before, o.After = mask.Default().Pair(before, after)
+	o.Before, o.After = mask.New(nil).Pair(before, after)
 	return &report.Plan{APIVersion: plan.APIVersion, Kind: report.Kind, Objects: []report.Object{o}}
 }
 

@@ -76,6 +76,7 @@ func (w *masking) run(t *testing.T) {
 	t.Helper()
 	w.refusing(t)
 	w.injectSecret(t)
+	w.defineRelease(t)
 	w.publishCaches(t)
 	w.file(t, "objects.json", w.objects())
 	require.NotEmpty(t, w.leak(w.must(t, "build", "--show-secrets", "-f", filepath.Join(w.home, "objects.json")).stdout), "the test doesn't detect the secret")
@@ -216,6 +217,7 @@ func (w *masking) objects() string {
 			m{"metadata": m{"name": "listed", "namespace": w.namespace}, "data": data(1)},
 		}},
 	}
+	items = append(items, w.undeclared()...)
 	return encode(m{"apiVersion": "v1", "kind": "List", "items": items})
 }
 

@@ -83,6 +83,8 @@ func ManyObjects() []Shape {
 	return []Shape{
 		Applications,
 		{"secrets", 300, "<<" + newObject("v1", "Secret", "secret-#", "stringData: {password: password-#-@}") + ">>"},
+		{"tokens", 100, "<<" + newObject("v1", "Secret", "secret-#", "stringData: {a: Kq7vXw2Lp#, b: Zt0aB4nM8#}") +
+			newDeployment("app-#", "env: [{name: API_TOKEN, value: Fi1ePw81kd#}]") + ">>"},
 		{"texts", 400, "<<" + newObject("v1", "ConfigMap", "text-#", "data:\n  file: |\n    version @\n"+strings.Repeat("    line\n", 50)) + ">>"},
 		{"generated names", 100, "<<" + newObject("v1", "ConfigMap", "config#-HASH", `data: {v: "@"}`) +
 			newDeployment("reader-#", "envFrom: [{configMapRef: {name: config#-HASH}}]") + ">>"},

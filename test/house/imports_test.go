@@ -239,18 +239,14 @@ func TestRunPrintsNothing(t *testing.T) {
 }
 
 func TestRunPassesItsMaskerOn(t *testing.T) {
-	shortcut := regexp.MustCompile(`\bmask\.(Scrub(Error|Answer)?\(|Masker\{)`)
+	shortcut := regexp.MustCompile(`\bmask\.Scrub(Error|Answer)?\(`)
+	constructor := regexp.MustCompile(`\bmask\.(New\(|Masker\{)`)
 	var found []string
 	for name, text := range textFiles(t) {
-		makesMasker := strings.Contains(text, "mask.Default()") || within(name, "plugin/packages") && shortcut.MatchString(text)
+		makesMasker := constructor.MatchString(text) || within(name, "plugin/packages") && shortcut.MatchString(text)
 		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && makesMasker {
 			found = append(found, name)
 		}
 	}
-	assert.ElementsMatch(t, []string{
-		"plugin/command/cli/env.go",        // makes it
-		"plugin/engine/plan/masking.go",    // a plan carries the rules and secrets of its run
-		"plugin/state/storable.go",         // a second check, which must not depend on the run
-		"plugin/source/registry/client.go", // hides its own logins, before the run's masker sees the text
-	}, found, "use Host.Masker or Plan.Masker")
+	assert.Equal(t, []string{"plugin/command/cli/env.go"}, found, "use Host.Masker or Plan.Masker")
 }

@@ -60,7 +60,7 @@ func (loader *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]ma
 			wording.Count(len(hooks), "hook"))
 	}
 	masker := loader.Masker(o.ShowSecrets)
-	masker.Secrets = masker.Secrets.With(builder.FindInSecrets(results))
+	masker = masker.WithSecrets(builder.FindInSecrets(results))
 	return maskObjects(results, masker, &built.Rules), nil
 }
 

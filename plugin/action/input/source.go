@@ -208,7 +208,7 @@ func (loader *Loader) load(s Source) (*Loaded, error) {
 		return nil, err
 	}
 	if loader.Hide != nil && len(vars) > 0 { // an error in the file may quote them
-		loader.Hide(mask.NewSecrets(vars.Secrets()...))
+		loader.Hide(mask.GuessForMessages(vars.ToValues()))
 	}
 	l, err := loader.find(s)
 	if err != nil {

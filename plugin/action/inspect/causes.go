@@ -88,7 +88,7 @@ func (l statusReader) scrubReason(reason string) string {
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
 func (r *Set) newFinder(ctx context.Context, reader *pods.Reader, search owned.Search) (cause.Finder, error) {
 	masker := r.Loader.Masker(false).WithRules(rules.MaskRules(&r.Rules))
-	masker.Secrets = masker.Secrets.With(r.Secrets())
+	masker = masker.WithSecrets(r.Secrets())
 	records := slices.Collect(maps.Values(r.lastRead))
 	entries := slice.Filter(listEntries(records), inventory.HasHashedValues)
 	live, err := inventory.Live(ctx, r.Client, entries, records...)
@@ -96,7 +96,7 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader, search owned.S
 	for _, e := range entries {
 		u := live[e.Key].Object
 		if u != nil {
-			masker.Rules = append(masker.Rules, e.MaskRules()...)
+			masker = masker.WithRules(e.MaskRules())
 			bodies = append(bodies, u.Object)
 		}
 	}

@@ -213,7 +213,7 @@ func (r *Set) newComparison(rec *state.Record) inventory.Comparison {
 		Rules:       &r.Rules,
 		ToolVersion: r.Loader.Version,
 		ShowAdded:   r.ShowAdded,
-		Secrets:     r.source.Secrets(rec.Address()),
+		Masker:      r.Loader.Masker(false).WithSecrets(r.source.Secrets(rec.Address())),
 		AddedRemedy: r.source.SuggestRemedies(rec).ForAdded,
 	}
 }

@@ -21,7 +21,7 @@ import (
 // listLiveImages returns ManifestStatus.Images. It sends no request.
 func (r *Set) listLiveImages(rec *state.Record, live map[state.Key]inventory.Found) []string {
 	masker := r.Loader.Masker(false)
-	masker.Secrets = masker.Secrets.With(r.source.Secrets(rec.Address()))
+	masker = masker.WithSecrets(r.source.Secrets(rec.Address()))
 	main := sets.New[string]()
 	all := sets.New[string]()
 	for _, e := range rec.Entries {

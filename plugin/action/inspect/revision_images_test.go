@@ -17,8 +17,8 @@ func TestOnlyNewImagesThatTheDiffShowsAreListed(t *testing.T) {
 		return state.Entry{Body: fixture.Objects(t, pod)[0].Body}
 	}
 	old := newEntry("web:1")
-	byRule := mask.Masker{Rules: []mask.Rule{{Kind: "Pod", Paths: []object.Path{{"spec", "containers"}}}}}
-	byValue := mask.Masker{Secrets: mask.NewSecrets("Kq7vXw2LpR9s")}
+	byRule := mask.New(nil).WithRules([]mask.Rule{{Kind: "Pod", Paths: []object.Path{{"spec", "containers"}}}})
+	byValue := mask.New(nil).WithSecrets(mask.NewSecrets("Kq7vXw2LpR9s"))
 
 	assert.Equal(t, []string{"web:2"}, listNewImages(byValue, nil, old, newEntry("web:2")))
 	assert.ElementsMatch(t, []string{"web:1", "proxy:1"}, listNewImages(byValue, nil, state.Entry{}, old))

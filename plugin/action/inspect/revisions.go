@@ -97,7 +97,7 @@ func isSameHash(a, b string) bool { return strings.HasPrefix(a, b) || strings.Ha
 func toObjects(entries []state.Entry, isUnknown func(object.Ref) bool) []object.Object {
 	objects := make([]object.Object, len(entries))
 	for i, e := range entries {
-		objects[i].Body = e.Body
+		objects[i].Body = e.Unfold()
 		if isUnknown(e.Key.Ref()) {
 			objects[i].Body = e.Key.NewBareBody()
 		}

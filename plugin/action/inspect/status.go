@@ -166,7 +166,7 @@ func (r *Set) judgeRecord(
 			Key:      e.Key,
 			Live:     live[e.Key].Object,
 			Status:   v.Status,
-			Reason:   mask.ScrubValue(mask.Masker{Secrets: comparison.Secrets}, v.Reason),
+			Reason:   mask.ScrubValue(comparison.Masker, v.Reason),
 			Failed:   v.Failed,
 			Note:     scaled[e.Key],
 			Drift:    drift.objects[e.Key.Ref()],

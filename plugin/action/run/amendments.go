@@ -25,6 +25,8 @@ const (
 	dropOverrides
 	// endJobs stores the ends of Jobs, since Kubernetes deletes these Jobs after their TTL.
 	endJobs
+	// hidePasswords replaces the plain passwords of a record and its history, see amendments_passwords.go.
+	hidePasswords
 )
 
 // amendment is one change of a record after a run.
@@ -149,10 +151,12 @@ func (r finishedRun) findJobEnd(o *plan.Object) readiness.JobEnd {
 	return cmp.Or(awaited, readiness.ReadJobEnd(o.Live), o.Past.JobEnd)
 }
 
-// isOvertaken reports whether a later run has stored its own result in the record. The ends of Jobs still count then.
+// isOvertaken reports whether a later run has stored its own result in the record. The ends of Jobs and plain
+// passwords still count then.
 func (a amendment) isOvertaken(now *state.Record) bool {
 	planned := a.manifest.Record
-	return a.typ != endJobs && now.Revision() != planned.Revision() && !isExpectedChange(planned, now)
+	isOfResult := a.typ == confirmReady || a.typ == dropOverrides
+	return isOfResult && now.Revision() != planned.Revision() && !isExpectedChange(planned, now)
 }
 
 // listEndedEntries returns the entries of a record with the new ends, unless a later run has replaced their Jobs.
@@ -178,6 +182,8 @@ func (a amendment) describeFailure(err error) plan.Finding {
 		return plan.Note(plan.TypeHistory,
 			"manifest %s: the record keeps the overrides of the last run, so the next change may get the warning %s: %v",
 			name, plan.TypeDroppedOverride, err).In(name)
+	case hidePasswords:
+		return plan.Note(plan.TypeSecret, "manifest %s: its record or history may still have passwords in plain text: %v", name, err).In(name)
 	default:
 		return plan.Warning(plan.TypeHistory, "manifest %s: the record doesn't know how %s has ended: %v",
 			name, a.jobs[0].Key.Ref(), err).In(name)

@@ -46,6 +46,7 @@ func (w *writer) amendAfterSuccess(ctx context.Context, compared *objectPlan, fi
 		}
 	}
 	a.store(ctx, append(a.run.listConfirmations(killed), a.run.listOverrideDrops(lacking)...))
+	a.store(ctx, a.listPasswordHidings(ctx))
 }
 
 // amendJobEnds may also follow a failure.
@@ -80,6 +81,8 @@ func (a *amender) storeOne(ctx context.Context, one amendment) error {
 		return a.saveGoodRevision(ctx, session, one)
 	case dropOverrides:
 		return a.saveOverrides(ctx, session, one)
+	case hidePasswords:
+		return a.savePasswordHashes(ctx, session, one.manifest.Name)
 	default:
 		return saveJobEnds(ctx, session, one)
 	}

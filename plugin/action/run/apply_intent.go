@@ -8,7 +8,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -72,5 +71,5 @@ func (f *builtFiles) encodeOwnRules() string {
 	if len(own.Rules())+len(own.ByHandManagers) == 0 {
 		return ""
 	}
-	return mask.Masker{Secrets: f.set.hasher.Secrets}.Scrub(string(own.Encode()))
+	return f.set.hasher.Secrets.Scrub(string(own.Encode()))
 }

@@ -44,7 +44,7 @@ func (h chartHooks) run(
 	runner.Lock = session
 	runner.Report = report
 	runner.Done = h.writer.observer.HookDone
-	runner.Masker = new(compared.set.masker(options.ShowSecrets))
+	runner.Masker = compared.set.masker(options.ShowSecrets)
 	runner.Spared = compared.Plan.SparedHooks
 	if options.FollowsHookLogs {
 		runner.FollowLog = h.followHookLog
@@ -104,6 +104,7 @@ func (set *manifestSet) newHookRunner(manifest string, policy apply.Policy) hook
 		Policy:    policy,
 		Logs:      set.conn.client,
 		Hasher:    set.hasher,
+		Masker:    set.masker(false),
 		Labels:    set.conn.findOwnLabels(set.records[manifest]),
 	}
 }

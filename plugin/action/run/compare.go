@@ -35,6 +35,7 @@ func (set *manifestSet) preparePlanner(policy planner.Policy) planner.Planner {
 		Cluster:     set.conn.newQuotaClient(set.newSecretKeepers()),
 		Policy:      policy,
 		Hasher:      set.hasher,
+		Masker:      set.conn.loader.Masker(false),
 		ToolVersion: set.conn.loader.Version,
 		Claims:      set.readClaims(),
 		Settings:    set.conn.settings,

@@ -22,6 +22,7 @@ func (compared *objectPlan) newComparer() planner.Planner {
 		Cluster:     used.Cluster,
 		Policy:      policy,
 		Hasher:      used.Hasher,
+		Masker:      used.Masker,
 		ToolVersion: used.ToolVersion,
 		Settings:    used.Settings,
 	}

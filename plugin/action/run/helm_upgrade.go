@@ -204,7 +204,7 @@ func (h *helmPrediction) newPlanner(upgrade planner.HelmUpgrade, user planner.Po
 	policy := planner.NewHelmPolicy(upgrade, user)
 	policy.Rules = h.set.rules
 	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
-	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.set.liveSecrets}}
+	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.set.liveSecrets}, Masker: h.conn.loader.Masker(false)}
 }
 
 func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*objectPlan, error) {
@@ -269,7 +269,7 @@ func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 	for _, o := range p.Objects {
 		live = append(live, o.Live)
 	}
-	h.set.hideLiveSecrets(h.conn.loader.Masker(false).With(live...).Secrets)
+	h.set.hideLiveSecrets(h.conn.loader.Masker(false).With(live...).Secrets())
 }
 
 func (h *helmPrediction) addRemarks(p *plan.Plan) {

@@ -128,7 +128,7 @@ func (h *helmPrediction) addHookDeletions(ctx context.Context, compared *objectP
 func (h *helmPrediction) newHookDeletion(ref object.Ref, body map[string]any) *plan.Object {
 	live := unstructured.Unstructured{Object: h.hooks.Live[ref]}
 	o := &plan.Object{Ref: ref, Op: plan.OpDelete, Live: live.Object, UID: live.GetUID()}
-	o.Masking.Secrets = h.set.liveSecrets
+	o.Masking.Masker = h.conn.loader.Masker(false).WithSecrets(h.set.liveSecrets)
 	if !h.course.Lost.Has(ref) {
 		o.SetOp(plan.OpReplace, "")
 		o.Desired = placeObject(ref, body)

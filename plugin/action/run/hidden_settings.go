@@ -56,11 +56,9 @@ func listNewSettings(app object.Object, e state.Entry) []object.Path {
 
 // findSecrets returns the values of secret sources, and the facts for the password rule.
 func (f *builtFiles) findSecrets() *mask.Secrets {
-	overrides := f.conn.loaded.Overrides
-	flags := slices.Concat(overrides.Values.Passwords(), overrides.Vars.Passwords())
 	known := slices.Clone(f.results)
 	for _, objects := range f.standIns {
 		known = append(known, builder.Result{Objects: objects})
 	}
-	return builder.SecretsOf(f.results).WithFlagPasswords(flags).With(builder.FindInSecrets(known))
+	return builder.SecretsOf(f.results).With(builder.FindInSecrets(known))
 }

@@ -38,8 +38,7 @@ func (w *writer) findUsername(ctx context.Context, client *cluster.Client) strin
 
 // signRevision returns a revision with the time, the user, the operation and the message of the run.
 func (w *writer) signRevision(compared *objectPlan, rev history.Revision, username string) history.Revision {
-	masker := compared.set.masker(false)
-	masker.Secrets = compared.Plan.Secrets
+	masker := compared.set.masker(false).WithSecrets(compared.Plan.Masker.Secrets())
 	if w.started.IsZero() {
 		w.started = compared.conn.loader.Clock.Now().UTC()
 	}

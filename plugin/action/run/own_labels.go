@@ -4,15 +4,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // setOwnLabels gives the additionalLabels of the files to the plugin's own objects, except for secret values.
 func (set *manifestSet) setOwnLabels() {
-	masker := mask.Masker{Secrets: set.hasher.Secrets}
 	set.conn.labels = state.NewLabels(set.rules.AdditionalLabels)
-	maps.DeleteFunc(set.conn.labels, func(_, value string) bool { return masker.Scrub(value) != value })
+	maps.DeleteFunc(set.conn.labels, func(_, value string) bool { return set.hasher.Secrets.Scrub(value) != value })
 	set.conn.hasLabels = true
 }
 

@@ -186,9 +186,7 @@ func (e *Env) hide(more *mask.Secrets) {
 
 // Masker returns the masker of the run, with all secrets that are known so far. show turns it off.
 func (e *Env) Masker(show bool) mask.Masker {
-	m := mask.Default()
-	m.Secrets = e.process().secrets.Load()
-	m.Commands = &e.process().commands
+	m := mask.New(&e.process().commands).WithSecrets(e.process().secrets.Load())
 	m.Show = show
 	return m
 }

@@ -65,7 +65,7 @@ func shownObjects(objects []object.Object, m mask.Masker, secrets []map[string]a
 		bodies[i] = o.Body
 	}
 	m = m.With(secrets...)
-	m.Secrets = m.Secrets.With(mask.FindInManifest(bodies))
+	m = m.WithSecrets(mask.FindInManifest(bodies))
 	shown := make([]object.Object, len(objects))
 	for i, o := range objects {
 		shown[i] = object.Object{Body: mask.PreventApply(o.Body, m.Object(o.Body)), Origin: o.Origin}

@@ -79,7 +79,7 @@ func (o Selection) show(
 	var shown []record.ShownEntry
 	schemas := &plan.SettingsSchemas{Cluster: k.Client}
 	for _, e := range entries {
-		o := &plan.Object{Ref: e.Key.Ref(), Live: e.LastApplied(), Masking: plan.Masking{Recorded: e.MaskRules(), Secrets: copies}}
+		o := &plan.Object{Ref: e.Key.Ref(), Live: e.LastApplied(), Masking: plan.Masking{Recorded: e.MaskRules(), Masker: env.Masker(false).WithSecrets(copies)}}
 		schemas.AddMasking(ctx, []*plan.Object{o})
 		shown = append(shown, showEntry(e, live[e.Key], o.Masker(nil)))
 	}
@@ -107,7 +107,7 @@ func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.Show
 		Order:           e.Order,
 		Live:            "missing",
 	}
-	body := e.LastApplied()
+	body := e.Unfold()
 	if body != nil {
 		out.LastApplied = masker.One(body)
 	}

@@ -48,12 +48,11 @@ func (r *run) newLogReader() *podlog.Reader {
 }
 
 func (r *run) masker() mask.Masker {
-	masker := r.plan.Masker()
+	masker := r.plan.Masker
 	if r.exec.Masker != nil {
 		masker = *r.exec.Masker
 	}
-	masker.Secrets = masker.Secrets.With(r.exec.Hasher.Secrets)
-	return masker
+	return masker.WithSecrets(r.exec.Hasher.Secrets)
 }
 
 // errorText describes an error with one line for each cause. The server's own message has them in

@@ -159,7 +159,7 @@ func TestInterruptedWaitHidesSecretValues(t *testing.T) {
 				}}
 			})
 		})
-		p := &plan.Plan{Objects: creates(t, aDeployment), Secrets: mask.NewSecrets(secret)}
+		p := &plan.Plan{Objects: creates(t, aDeployment), Masker: mask.New(nil).WithSecrets(mask.NewSecrets(secret))}
 		graph, err := order.ForPlan(p.Objects, nil)
 		require.NoError(t, err)
 		r, err := h.exec.Run(ctx, p, graph)

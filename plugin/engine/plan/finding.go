@@ -253,6 +253,6 @@ func (o *Object) AddFinding(f Finding) {
 func (p *Plan) PrependFindings(earlier Findings) {
 	p.Findings = slices.Concat(earlier, p.Findings)
 	for i, f := range earlier {
-		p.Findings[i].Message = p.Masker().Scrub(f.Message)
+		p.Findings[i].Message = p.Masker.Scrub(f.Message)
 	}
 }

@@ -22,8 +22,8 @@ type Masking struct {
 	Unknown bool
 	// KnowsSettings is set for an Application if Recorded has all of its secret settings.
 	KnowsSettings bool
-	// Secrets is shared with the plan.
-	Secrets *mask.Secrets
+	// Masker is that of the plan.
+	Masker mask.Masker
 }
 
 // MaskRules returns the rules of the record, and the configured rules that match the object. config
@@ -55,22 +55,9 @@ func (p *Plan) HideReplacedValues() {
 	}
 }
 
-// Masker returns the masker of the run, for code that only has its plan.
-func (p *Plan) Masker() mask.Masker {
-	masker := newMasker(p.Secrets)
-	masker.Commands = p.Commands.Spelled
-	return masker
-}
-
 // Masker returns the masker of the run with MaskRules.
 func (o *Object) Masker(config *rules.Config) mask.Masker {
-	return newMasker(o.Masking.Secrets).WithRules(o.MaskRules(config))
-}
-
-func newMasker(secrets *mask.Secrets) mask.Masker {
-	masker := mask.Default()
-	masker.Secrets = secrets
-	return masker
+	return o.Masking.Masker.WithRules(o.MaskRules(config))
 }
 
 // Scrub removes the object's secret values from a text of the server. It hides both desired and
@@ -87,7 +74,7 @@ func (p *Plan) NewReasonScrubber() func(o *Object, reason string) string {
 		for _, o := range slices.Concat(p.Objects, p.Omitted) {
 			bodies = append(bodies, o.Desired.Body, o.Live)
 		}
-		return p.Masker().WithRules(rules.MaskRules(p.Rules)).Scrubber(bodies...)
+		return p.Masker.WithRules(rules.MaskRules(p.Rules)).Scrubber(bodies...)
 	})
 	return func(o *Object, reason string) string {
 		if reason == "" {

@@ -65,8 +65,8 @@ type Plan struct {
 	FailOn failon.List
 	// Rules are the rules used for planning. They may be nil.
 	Rules *rules.Config
-	// Secrets are the values of the run that came from secret sources.
-	Secrets *mask.Secrets
+	// Masker is that of the run, with the secret values of the planned objects.
+	Masker mask.Masker
 }
 
 // Manifest is one manifest of the run with the record it was compared with.
@@ -188,9 +188,9 @@ func (p *Plan) Hide(secrets *mask.Secrets) {
 	if secrets == nil {
 		return
 	}
-	p.Secrets = p.Secrets.With(secrets)
+	p.Masker = p.Masker.WithSecrets(secrets)
 	for _, o := range slices.Concat(p.Objects, p.Omitted, p.Hooks) {
-		o.Masking.Secrets = p.Secrets
+		o.Masking.Masker = p.Masker
 	}
 }
 

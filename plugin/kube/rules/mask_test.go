@@ -60,7 +60,7 @@ func TestMaskRulesOfOneObject(t *testing.T) {
 		return fixture.Body(t, "{apiVersion: example.org/v1, kind: Widget, metadata: {name: "+name+", annotations: "+annotations+"}, spec: {size: 1, token: "+token+", list: [{a: b}]}}")
 	}
 	masked := func(before, after map[string]any) (string, string) {
-		m := mask.Masker{Rules: MaskRulesFor(c, before, after)}
+		m := mask.New(nil).WithRules(MaskRulesFor(c, before, after)).WithoutPasswords()
 		b, a := m.Pair(before, after)
 		return fields.TextAt(b, "spec", "token"), fields.TextAt(a, "spec", "token")
 	}

@@ -161,7 +161,7 @@ func TestInvalidPatchChangesNothing(t *testing.T) {
 }
 
 func TestFailedOperationHidesTheSecretsOfTheProcess(t *testing.T) {
-	result := Result{Masker: mask.Masker{Secrets: mask.NewSecrets("open-sesame")}}
+	result := Result{Masker: mask.New(nil).WithSecrets(mask.NewSecrets("open-sesame"))}
 	err := result.nameOperation(output.Operation{}, errors.New("got open-sesame"))
 	assert.ErrorContains(t, err, "got "+mask.Hidden)
 }

@@ -27,7 +27,7 @@ func TestLaterSecretsBecomeStandIns(t *testing.T) {
 	var run report.RecordedRun
 	require.NoError(t, json.Unmarshal([]byte(strings.ReplaceAll(stored, "SECRET", "open-sesame")), &run))
 
-	masked := MaskAgain(run, mask.Masker{Secrets: mask.NewSecrets("open-sesame")})
+	masked := MaskAgain(run, mask.New(nil).WithSecrets(mask.NewSecrets("open-sesame")))
 	assert.NotContains(t, report.ValueText(masked), "sesame")
 	assert.Equal(t, []string{"snapshots.maps[].filterResult", "values.internal.cookie"}, masked.Input.StandIns)
 	assert.Equal(t, "fast", masked.Input.Settings["mode"])

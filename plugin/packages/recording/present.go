@@ -55,7 +55,7 @@ func (r Replayer) ComposeRun(ctx context.Context, h *hook.Hook, p Present) (repo
 		Source:   presentSource{hook: h, bindings: p.findSnapshots(h.ID)},
 		Settings: settings,
 		Values:   values,
-		Secrets:  func(of map[string]any) []any { return append(r.Schemas.Secrets(of), mask.FindByName(of)...) },
+		Secrets:  func(of map[string]any) []any { return append(r.Schemas.Secrets(of), mask.FindNamed(of)) },
 	}
 	read, err := r.Runner.ReadInput(ctx, q)
 	if err != nil {

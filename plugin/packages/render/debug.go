@@ -16,7 +16,7 @@ func (l *debugLog) flush(r Request, result *Result, lookups []map[string]any) {
 	if len(l.entries) == 0 {
 		return
 	}
-	secrets := append(lookups, mask.AsSecret(r.Registry.secrets(), r.Secrets, mask.FindByName(r.Values)))
+	secrets := append(lookups, mask.AsSecret(r.Registry.secrets(), r.Secrets, mask.FindNamed(r.Values)))
 	if result != nil {
 		for _, o := range result.All() {
 			secrets = append(secrets, o.Body)

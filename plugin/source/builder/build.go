@@ -3,7 +3,6 @@ package builder
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
@@ -83,7 +82,6 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	b.SkipsCharts = b.SkipsCharts && t.canSkipCharts
 	b.collected = &collected{unused: map[override.Item]string{}}
 	b.secretGenerators = &secretGenerators{}
-	b.hide(slices.Concat(b.Overrides.Values.Secrets(), b.Overrides.Vars.Secrets()))
 	set, err := t.build(ctx, b, m)
 	if b.HelmUpgrade == nil { // Helm applies the hooks of other tools
 		set.dropOtherEvents()
@@ -123,7 +121,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		OtherContexts:    set.otherContexts,
 		Text:             set.text,
 		AlwaysSync:       set.alwaysSync,
-		Secrets:          set.secrets.With(b.secrets()),
+		Secrets:          b.findSecrets(set),
 	}, nil
 }
 

@@ -98,7 +98,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		rendered = append(rendered, hook.Object)
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
-	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
+	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindNamed(r.values)))
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	of.OverriddenKeys = overriddenKeys

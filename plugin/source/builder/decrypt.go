@@ -104,9 +104,10 @@ func (b Builder) secrets() *mask.Secrets {
 	return b.collected.secrets.With(b.States.Secrets())
 }
 
-// withoutSecrets masks these values in an error.
+// withoutSecrets masks these values in an error, and the flags with secret names.
 func (b Builder) withoutSecrets(err error) error {
-	return mask.Masker{Secrets: b.secrets()}.ScrubError(err)
+	flags := slices.Concat(mask.FindNamed(b.Overrides.Values.Merged()), mask.FindNamed(b.Overrides.Vars.ToValues()))
+	return b.secrets().With(mask.NewSecrets(flags...)).ScrubError(err)
 }
 
 func (b Builder) run(ctx context.Context, name string, args ...string) ([]byte, error) {

@@ -200,11 +200,11 @@ func (r *Result) Add(part Result) {
 
 // SecretsOf returns the secrets of all results.
 func SecretsOf(results []Result) *mask.Secrets {
-	var all *mask.Secrets
-	for _, r := range results {
-		all = all.With(r.Secrets)
+	all := make([]*mask.Secrets, len(results))
+	for i, r := range results {
+		all[i] = r.Secrets
 	}
-	return all
+	return mask.Join(all)
 }
 
 // Release is a chart that a manifest renders.

@@ -10,7 +10,6 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config/tfstate"
 )
@@ -77,10 +76,10 @@ func (l *loader) readStates(data []byte, path string) {
 
 // hideSensitive masks sensitive values of states in all findings.
 func (l *loader) hideSensitive() {
-	scrub := mask.Masker{Secrets: l.file.States.Secrets()}.Scrubber()
+	secrets := l.file.States.Secrets()
 	for _, list := range [][]yamlio.Finding{l.findings, l.warnings} {
 		for i := range list {
-			list[i].Text = scrub(list[i].Text)
+			list[i].Text = secrets.Scrub(list[i].Text)
 		}
 	}
 }

@@ -23,8 +23,8 @@ type Client struct {
 	pruned sync.Once
 
 	mu            sync.Mutex
-	authenticated bool        // whether credentials were found for a host
-	masker        mask.Masker // knows the credentials
+	authenticated bool          // whether credentials were found for a host
+	credentials   *mask.Secrets // hidden in errors
 }
 
 // New creates a client without contacting a server. It only fails if the CA
@@ -42,7 +42,6 @@ func New(o Options) (*Client, error) {
 		return openStores(o.DockerConfig, o.CredentialFiles)
 	})
 	c.cache = sync.OnceValue(c.openCache)
-	c.masker = mask.Default()
 	c.addSecrets(o.Credentials.Password, o.Credentials.Token)
 	c.logins = &logins{
 		client:    &http.Client{Transport: transport},

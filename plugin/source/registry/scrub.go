@@ -11,7 +11,7 @@ import (
 func (c *Client) addSecrets(secrets ...string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.masker = c.masker.With(mask.AsSecret(secrets))
+	c.credentials = c.credentials.With(mask.FindContents(mask.AsSecret(secrets)))
 }
 
 // longestText is the maximum length of a server's message in an error.
@@ -36,5 +36,5 @@ func (c *Client) scrub(text string) string {
 func (c *Client) withoutSecrets(text string) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return mask.Credentials(c.masker.Scrub(text))
+	return mask.Credentials(c.credentials.Scrub(text))
 }

@@ -40,7 +40,8 @@
 //   - A Secret is read before it is created. A user who may not read it creates none.
 //   - No secret value is stored. If the files hide a place, the earlier revisions get a hash there too. That
 //     includes older objects whose name differs only by kustomize's hash or by kapp's -ver-N.
-//   - Other hashes don't spread. A revision keeps in plain text what the record had in plain text.
+//   - Other hashes don't spread. A revision keeps in plain text what the record had in plain text, except for
+//     passwords (plain_passwords.go).
 //   - The newest revision and the last good one before it are never dropped. If a rollback has left
 //     that one, the last good one that no rollback has left stays too. Only these revisions may
 //     continue in further Secrets.

@@ -26,7 +26,7 @@ func FindFamily(ref object.Ref) object.Ref {
 type hiddenPlace struct{ path, anchored object.Path }
 
 // hider replaces values by hashes in all places that the user's files hide. It doesn't apply the password rule, since
-// a rollback could then no longer restore an earlier revision.
+// a password needs its copy first. See Exposure.
 type hider struct {
 	history *History
 	places  map[object.Ref][]hiddenPlace

@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -33,7 +32,7 @@ func (h *History) ListHashAges() map[string]int {
 	ages := map[string]int{}
 	for age, end := range slices.Backward(ends) {
 		for _, e := range h.listHashed(func(v version) bool { return v.existsAt(end) }) {
-			for _, hash := range mask.ListHashes(e.Body) {
+			for _, hash := range e.ListHashes() {
 				ages[hash] = age
 			}
 		}
@@ -80,7 +79,7 @@ func (h *History) listRestorableRevisions() (found []Revision) {
 func (h *History) ListCurrentHashes(selects func(object.Ref) bool) map[object.Ref]sets.Set[string] {
 	hashes := map[object.Ref]sets.Set[string]{}
 	for _, e := range h.listHashed(func(v version) bool { return v.To == 0 && selects(v.ref()) }) {
-		hashes[e.Key.Ref()] = sets.New(mask.ListHashes(e.Body)...)
+		hashes[e.Key.Ref()] = sets.New(e.ListHashes()...)
 	}
 	return hashes
 }
@@ -95,7 +94,7 @@ func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
 	current := h.ListCurrentHashes(changed.Has)
 	namespaces := sets.New[string]()
 	for _, e := range earlier {
-		if !current[e.Key.Ref()].HasAll(mask.ListHashes(e.Body)...) {
+		if !current[e.Key.Ref()].HasAll(e.ListHashes()...) {
 			namespaces.Insert(e.Key.Namespace)
 		}
 	}

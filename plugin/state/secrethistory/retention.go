@@ -41,13 +41,13 @@ func (s Store) findReplacedValues(
 
 // findLost returns the values of an entry that the live object has, and that the desired one lacks.
 func (s Store) findLost(e state.Entry, r Replacement) (mask.Originals, error) {
-	staying := s.Hasher.FindOriginals(r.Desired, e.HiddenPaths())
-	needed := sets.New(mask.ListHashes(e.Body)...).Difference(sets.KeySet(staying))
+	staying := e.FindOriginals(r.Desired, s.Hasher)
+	needed := sets.New(e.ListHashes()...).Difference(sets.KeySet(staying))
 	if len(needed) == 0 {
 		return nil, nil
 	}
 	live, err := r.ReadLive()
-	found := s.Hasher.FindOriginals(live, e.HiddenPaths())
+	found := e.FindOriginals(live, s.Hasher)
 	maps.DeleteFunc(found, func(hash string, _ []byte) bool { return !needed.Has(hash) })
 	return found, err
 }
@@ -82,7 +82,7 @@ func listNeededHashes(
 		if needed[e.Key.Namespace] == nil {
 			needed[e.Key.Namespace] = sets.New[string]()
 		}
-		maps.Copy(needed[e.Key.Namespace], sets.New(mask.ListHashes(e.Body)...).Difference(live[e.Key.Ref()]))
+		maps.Copy(needed[e.Key.Namespace], sets.New(e.ListHashes()...).Difference(live[e.Key.Ref()]))
 	}
 	return needed
 }

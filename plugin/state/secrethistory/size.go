@@ -3,6 +3,7 @@ package secrethistory
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -11,7 +12,22 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
+
+// Add stores values in a namespace at once. It fails unless all of them fit.
+func (s Store) Add(ctx context.Context, past *history.History, namespace string, values mask.Originals) error {
+	ages := past.ListHashAges()
+	for hash := range values {
+		ages[hash] = math.MaxInt // they must not displace stored values
+	}
+	dropped, err := s.add(ctx, namespace, values, func() map[string]int { return ages })
+	if err == nil && len(dropped) > 0 {
+		err = fmt.Errorf("it is too large for %s", wording.Count(len(dropped), "more value"))
+	}
+	return s.describe(namespace, err)
+}
 
 // add stores further values in the Secret of a namespace. It returns the old and the new values that don't fit.
 // ages returns the result of history.History.ListHashAges.

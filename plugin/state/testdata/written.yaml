@@ -14,7 +14,7 @@ metadata:
     applyset.kubernetes.io/tooling: kubectl-tazuna/v1.2.3
     tazuna.pepabo.com/default-namespace: shop
     tazuna.pepabo.com/field-manager: tazuna
-    tazuna.pepabo.com/last-run: '{"user":"alice","host":"laptop","pid":7,"operation":"apply","toolVersion":"v1.2.3","time":"2026-11-29T12:00:00Z","planDigest":"sha256:abc","result":"done","session":"6ae6783f4fbde91b6eb88b73a48ed247","listsHidden":true,"format":4}'
+    tazuna.pepabo.com/last-run: '{"user":"alice","host":"laptop","pid":7,"operation":"apply","toolVersion":"v1.2.3","time":"2026-11-29T12:00:00Z","planDigest":"sha256:abc","result":"done","session":"6ae6783f4fbde91b6eb88b73a48ed247","listsHidden":true,"hidesPasswords":true,"format":4}'
     tazuna.pepabo.com/manifest: shop
   labels:
     applyset.kubernetes.io/id: applyset-yGFdUVVNWNRpgicBGOEvDYiV132PCc2-W3pzH1asdpw-v1

@@ -119,7 +119,7 @@ func (s *Source) buildHistory(at state.Address, headers []storage.Header, releas
 
 // describeResult masks Helm's description. After a failure, that may quote a whole patch or object.
 func describeResult(description string, secrets *mask.Secrets) string {
-	text := mask.Masker{Secrets: secrets}.Scrub(description)
+	text := secrets.Scrub(description)
 	start, _, quotesObject := strings.Cut(text, "{")
 	if quotesObject {
 		return start + mask.Hidden

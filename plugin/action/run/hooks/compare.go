@@ -33,7 +33,7 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, 
 	var hidden []object.Path
 	if last != nil {
 		o = r.compareWithStored(shown, *last)
-		hidden = last.Hidden
+		hidden = last.Outlines.Evident().Exclude(last.Hidden)
 	} else {
 		o, hidden = h.compareWithLive(ctx, shown)
 	}
@@ -44,18 +44,18 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, 
 		return nil
 	default:
 		before := mask.AnchorPaths(o.Live, hidden)
-		after := mask.AnchorPaths(shown.Body, r.Hasher.Hidden(shown.Body))
+		after := mask.AnchorPaths(shown.Body, r.Hasher.ListUnevident(shown.Body))
 		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(before, after))
 	}
 	o.Manifest = r.Manifest
-	o.Masking.Secrets = r.Hasher.Secrets
+	o.Masking.Masker = r.Masker.WithSecrets(r.Hasher.Secrets)
 	o.AddFinding(plan.Detail(plan.TypeHook, "a hook of release %s", release))
 	return o
 }
 
 // compareWithStored ignores the name, which often changes with each run.
 func (r Runner) compareWithStored(desired object.Object, last state.HookBody) *plan.Object {
-	entry := state.Entry{Key: state.KeyOf(r.Manifest, desired), Body: last.Body, Hidden: last.Hidden}
+	entry := state.Entry{Key: state.KeyOf(r.Manifest, desired), Body: last.Body, Hidden: last.Hidden, Outlines: last.Outlines}
 	current := inventory.Found{Object: &unstructured.Unstructured{Object: compare.Normalize(desired.Body)}}
 	old := object.Object{Body: inventory.RevealLastApplied(entry, current, r.Hasher)}.DeepCopy()
 	old.Unstructured().SetName(desired.Name())

@@ -90,7 +90,7 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 		Logs:     h.Logs,
 		Policy:   policy,
 		Events:   h.report,
-		Masker:   h.Masker,
+		Masker:   &h.Masker,
 		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
 	if h.ref().GroupKind() == kinds.PersistentVolumeClaim { // a Pod may have started since the plan

@@ -119,7 +119,7 @@ func (h *hook) mark() string { return h.Manifest + "/" + h.release }
 
 // withMark returns the chart's object with its namespace, helm.HookOfAnnotation and HiddenAnnotation.
 func (h *hook) withMark() object.Object {
-	hidden, _ := json.Marshal(append([]object.Path{}, h.Hasher.Hidden(h.Object.Body)...)) // strings always encode
+	hidden, _ := json.Marshal(append([]object.Path{}, h.Hasher.ListUnevident(h.Object.Body)...)) // strings always encode
 	o := withAnnotations(h.Object, h.mark(), string(hidden))
 	o.Unstructured().SetNamespace(h.namespace)
 	return o

@@ -91,7 +91,7 @@ func (h *hook) readDeletion(ctx context.Context) (*plan.Object, error) {
 	o.SetOp(plan.OpReplace, "")
 	o.Desired = h.withMark()
 	o.Request.Send = o.Desired.Body
-	o.Masking.Secrets = h.Hasher.Secrets
+	o.Masking.Masker = h.Masker.WithSecrets(h.Hasher.Secrets)
 	if h.Deletes(helm.OnSuccess) {
 		o.SetOp(plan.OpDelete, "")
 	}

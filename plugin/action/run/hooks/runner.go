@@ -48,9 +48,9 @@ type Runner struct {
 	Report func(apply.Event)
 	// Done is called after each hook that has succeeded.
 	Done func(release string, event helm.Event, hook object.Ref)
-	// Hasher and Masker are those of the run. Masker may be nil.
+	// Hasher and Masker are those of the run.
 	Hasher mask.Hasher
-	Masker *mask.Masker
+	Masker mask.Masker
 }
 
 // Run runs the hooks of a release at an event. The error names the hook. Hooks are deleted

@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -13,11 +12,10 @@ import (
 
 // ListReplaced returns the sorted images of a manifest's files that the override for a name has replaced.
 func ListReplaced(r builder.Result, name string) []string {
-	masker := mask.Masker{Secrets: builder.SecretsOf([]builder.Result{r})}
 	replaced := sets.New[string]()
 	for _, image := range r.ReplacedImages {
 		if override.ParseImageName(image) == name {
-			replaced.Insert(masker.Scrub(image))
+			replaced.Insert(r.Secrets.Scrub(image))
 		}
 	}
 	return sets.List(replaced)

@@ -79,6 +79,6 @@ func (r Hooked) addHookDiff(current *plan.Plan, h helm.Hook, after, before []obj
 	events, runs := r.listEvents(h)
 	diff.Hook.Events = events
 	diff.Hook.Runs = &runs
-	diff.Masking.Secrets = current.Secrets
+	diff.Masking.Masker = current.Masker
 	current.Hooks = append(current.Hooks, diff)
 }

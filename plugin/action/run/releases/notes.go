@@ -20,21 +20,23 @@ func (s Set) ListNotes(applied *plan.Plan, masker mask.Masker) (all []ChartNotes
 		return nil
 	}
 	var bodies []map[string]any
+	var names []string
 	for _, result := range s.Results {
 		for _, o := range result.Objects {
 			bodies = append(bodies, o.Body)
 		}
 		for _, r := range result.Releases {
 			bodies = append(bodies, r.NotesSecrets...)
+			names = append(names, r.ListNames()...)
 			for _, h := range r.Hooks {
 				bodies = append(bodies, h.Object.Body)
 			}
 		}
 	}
-	masker.Secrets = masker.Secrets.With(builder.SecretsOf(s.Results))
-	scrub := masker.Scrubber(bodies...)
+	masker = masker.WithSecrets(builder.SecretsOf(s.Results)).With(bodies...)
+	masker = masker.WithSecrets(masker.Secrets().WithNames(nil, names...))
 	for _, r := range deployed {
-		all = append(all, ChartNotes{r.Name, strings.Trim(scrub(r.Notes), "\n")})
+		all = append(all, ChartNotes{r.Name, strings.Trim(masker.ScrubOutput(r.Notes), "\n")})
 	}
 	return all
 }

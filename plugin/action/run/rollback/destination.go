@@ -63,8 +63,9 @@ type Destination struct {
 	uninstalled sets.Set[string]
 	// holders has all manifests that get an object. Only Join sets it.
 	holders map[object.Ref][]string
-	// passwords is only set during Restore.
-	passwords livePasswords
+	// live has the objects that were read, by family, and passwords their passwords. Only Restore sets them.
+	live      map[object.Ref][]map[string]any
+	passwords func() mask.Passwords
 }
 
 // FindRevision returns a revision as a destination, with the settings for the record after the rollback.

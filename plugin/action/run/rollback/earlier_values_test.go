@@ -20,7 +20,7 @@ func restoreOver(t *testing.T, then, now []string, restoresSecrets bool) *Restor
 	destination.RestoresSecrets = restoresSecrets
 	destination.Earlier = map[string]mask.Originals{"x": {}}
 	for i, e := range destination.Entries {
-		for hash, value := range testHasher().FindOriginals(body(t, then[i]), e.HiddenPaths()) {
+		for hash, value := range e.FindOriginals(body(t, then[i]), testHasher()) {
 			if e.Key.Namespace != "" {
 				destination.Earlier["x"][hash] = value
 			}

@@ -96,10 +96,11 @@ func (i *Interrupted) ToRead() []state.Entry {
 // ListLastObjects returns the objects that the newest interrupted run has changed, as it wanted them. p is the plan of
 // the atomic run. isComplete is false if that run is known to have left one out, or if the content of one is unknown.
 func (i *Interrupted) ListLastObjects(p *plan.Plan, hashKey []byte) (wanted *Restoration, isComplete bool) {
-	wanted = newRestoration(Destination{Name: "the interrupted run", HashKey: hashKey})
+	wanted = newRestoration(Destination{Name: "the interrupted run", HashKey: hashKey}.withLive(i.Live))
 	planned := indexObjects(p)
 	for _, e := range i.Last {
-		body := wanted.reveal(e, i.Live[e.Key.Ref()].Body)
+		live := i.Live[e.Key.Ref()].Body
+		body := wanted.fillPasswords(e, wanted.reveal(e, live), live)
 		o := planned[e.Key.Ref()]
 		if o != nil && strings.HasPrefix(o.ContentHash, e.ContentHash) {
 			body = o.Desired.Body

@@ -74,7 +74,7 @@ func newRestoration(d Destination) *Restoration {
 // Restore decides what each object returns to. live has the objects of ToRead. If ListOtherValues of the result isn't
 // empty, it also needs those of ListFollowers, and Destination.Earlier.
 func (d Destination) Restore(live map[object.Ref]Live) *Restoration {
-	r := newRestoration(d.withLivePasswords(live))
+	r := newRestoration(d.withLive(live))
 	selected := map[object.Ref]bool{}
 	for _, e := range d.sortEntries() {
 		selected[e.Key.Ref()] = true

@@ -32,7 +32,7 @@ func entries(t *testing.T, texts ...string) (out []state.Entry) {
 		require.NoError(t, err)
 		hash, err := h.Content(o.Body)
 		require.NoError(t, err)
-		out = append(out, state.Entry{Key: state.KeyOf("m", o), ContentHash: hash, Body: keyed, Hidden: h.Hidden(o.Body)})
+		out = append(out, state.Entry{Key: state.KeyOf("m", o), ContentHash: hash, Body: keyed, Hidden: h.Hidden(o.Body), Outlines: h.Outlines(o.Body)})
 	}
 	return out
 }

@@ -12,18 +12,23 @@ import (
 
 // reveal returns the body of an entry with those values of other versions that match its hashes.
 func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]any {
-	hasher := mask.Hasher{Key: r.destination.HashKey}
+	hasher := r.newKeyHasher()
 	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
 }
 
-// revealEarlier replaces further hashes in the body of an entry by kept values, by those of snapshots, and by live
-// values at other places.
-// An object outside a namespace has no kept values. It gets those of the Secrets that it repeats.
+// revealEarlier replaces further hashes in the body of an entry by the values of findEarlier.
 func (r *Restoration) revealEarlier(e state.Entry, body, live map[string]any) map[string]any {
-	hasher := mask.Hasher{Key: r.destination.HashKey}
-	values := hasher.FindOriginals(live, e.HiddenPaths())
+	values := r.findEarlier(e, live)
+	return r.newKeyHasher().Fill(values.Reveal(body), e.Outlines, values.AsPasswords(), r.destination.passwords())
+}
+
+// findEarlier returns the kept values, those of snapshots, and the live values at other places.
+// An object outside a namespace has no kept values. It gets those of the Secrets that it repeats.
+func (r *Restoration) findEarlier(e state.Entry, live map[string]any) mask.Originals {
+	hasher := r.newKeyHasher()
+	values := e.FindOriginals(live, hasher)
 	for _, snapshot := range r.destination.Snapshots[e.Key.Ref()] {
-		maps.Copy(values, hasher.FindOriginals(snapshot, e.HiddenPaths()))
+		maps.Copy(values, e.FindOriginals(snapshot, hasher))
 	}
 	for namespace, kept := range r.destination.Earlier {
 		switch e.Key.Namespace {
@@ -33,8 +38,10 @@ func (r *Restoration) revealEarlier(e state.Entry, body, live map[string]any) ma
 			maps.Copy(values, hasher.AsFields(kept))
 		}
 	}
-	return values.Reveal(body)
+	return values
 }
+
+func (r *Restoration) newKeyHasher() mask.Hasher { return mask.Hasher{Key: r.destination.HashKey} }
 
 // revealSecret replaces the hashes in a recorded Secret by values from other versions of it with
 // the same hash. It keeps data and stringData separate, so that the content hash of the object

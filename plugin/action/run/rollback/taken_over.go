@@ -71,7 +71,7 @@ func describeEarlier(o *plan.Object, files mask.Hasher) (e state.Entry, isKnown 
 	body := state.CopyHidingAnnotations(findEarlierFields(o), o.Desired.Body)
 	hasher := files
 	if changesValues(o) {
-		paths := files.Outlines(o.Desired.Body).Evident().Exclude(files.Hidden(o.Desired.Body))
+		paths := files.ListUnevident(o.Desired.Body)
 		hasher = hideAlso(files, mask.HidePaths(o.Ref, mask.AnchorPaths(o.Desired.Body, paths)))
 	}
 	hash, err := hasher.Content(body)

@@ -24,7 +24,7 @@ import (
 func findFirst(t *testing.T, c *stub.Reader, log string) Cause {
 	t.Helper()
 	live := c.Objects[0].Unstructured()
-	f := Finder{Pods: pods.NewReader(c), Logs: podlog.NewReader(stub.Log(log), mask.Default()), ShowsLogs: log != ""}
+	f := Finder{Pods: pods.NewReader(c), Logs: podlog.NewReader(stub.Log(log), mask.New(nil)), ShowsLogs: log != ""}
 	return f.Find(t.Context(), live, readiness.Of(live).Reason)
 }
 

@@ -51,7 +51,7 @@ spec: {containers: [{name: c, terminationMessagePolicy: FallbackToLogsOnError, e
 status: {containerStatuses: [{name: c, `+state+`}]}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: Kq7vXw2LpR9s}}`)}
-	f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(log, mask.Default()), ShowsLogs: true}
+	f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(log, mask.New(nil)), ShowsLogs: true}
 	return f.Find(t.Context(), client.Objects[0].Unstructured(), "")
 }
 
@@ -121,7 +121,7 @@ status:
   conditions: [{type: Ready, status: "False", reason: ContainersNotReady, lastTransitionTime: "2026-01-01T`+c.unready+`Z"}]
   containerStatuses: [{name: c, `+c.state+`}]`)}
 		log := &tailedLog{}
-		f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(log, mask.Default()), ShowsLogs: true}
+		f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(log, mask.New(nil)), ShowsLogs: true}
 		found := f.Find(t.Context(), client.Objects[0].Unstructured(), "")
 		assert.Len(t, log.requests, 1, name)
 		assert.Equal(t, c.want, log.since.UTC().Format(time.TimeOnly), name)
@@ -144,6 +144,6 @@ status:
 {apiVersion: v1, kind: Event, metadata: {name: b}, involvedObject: {uid: p}, type: Warning, reason: Unhealthy,
  message: Liveness probe failed, lastTimestamp: "2026-01-01T00:08:00Z"}`)}
 	pod := client.Objects[0].Unstructured()
-	f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(stub.Log(""), mask.Default())}
+	f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}
 	assert.Equal(t, []string{"event Unhealthy: Liveness probe failed"}, f.ExplainPast(t.Context(), pod, pod).Observations)
 }

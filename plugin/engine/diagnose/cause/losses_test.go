@@ -67,6 +67,6 @@ func (r *slowEvents) List(ctx context.Context, m cluster.Mapping, o cluster.List
 
 func TestCauseNamesUnreadEventsOfDeletedPods(t *testing.T) {
 	job := fixture.Objects(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}}}}")[0]
-	f := Finder{Pods: pods.NewReader(&slowEvents{}), Logs: podlog.NewReader(stub.Log(""), mask.Default())}
+	f := Finder{Pods: pods.NewReader(&slowEvents{}), Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}
 	assert.Equal(t, []string{"not checked: the events of its earlier Pods: timeout"}, f.Find(t.Context(), job.Unstructured(), "").Summary)
 }

@@ -92,7 +92,7 @@ func findWithout(t *testing.T, objects, kind string) Result {
 	client := &stub.Reader{Objects: fixture.Objects(t, objects)}
 	live := client.Objects[0].Unstructured()
 	reader := pods.NewReader(client)
-	c := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.Default())}.Find(t.Context(), live, "")
+	c := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}.Find(t.Context(), live, "")
 	client.Forbidden = kind
 	return Finder{Pods: pods.NewReader(client), Past: NewPast(h), Commands: commands{}, Now: parseClock(t, "12:10:00")}.Find(t.Context(), live, c)
 }
@@ -145,7 +145,7 @@ func TestValuesAreMaskedOrWithheld(t *testing.T) {
 	hidden := mask.Rule{Paths: []object.Path{{"spec", "template", "spec", "containers", "*", "workingDir"}}}
 	workload := fixture.Objects(t, newDeployment("a", ""))[0]
 	s := search{workload: workload.Unstructured(), ref: workload.Ref()}
-	s.Masker = mask.Default().With(mask.AsSecret("open-sesame")).WithRules([]mask.Rule{hidden})
+	s.Masker = mask.New(nil).With(mask.AsSecret("open-sesame")).WithRules([]mask.Rule{hidden})
 	parse := func(container string) map[string]any {
 		return fixture.Objects(t, "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: app, "+container+"}]}}")[0].Body
 	}

@@ -102,7 +102,7 @@ func oncePerRevision[T any](read func(revision) T) func(revision) T {
 }
 
 // body is nil if the revision lacks the object, or has only its hash.
-func (r revision) body(ref object.Ref) map[string]any { return r.entries[ref].LastApplied() }
+func (r revision) body(ref object.Ref) map[string]any { return r.entries[ref].Unfold() }
 
 func (r revision) has(ref object.Ref) bool {
 	_, found := r.entries[ref]

@@ -58,7 +58,7 @@ func newSearchInChangedKeys(t *testing.T, keys int) func() *facts.Differences {
 	client := &stub.Reader{Objects: fixture.Objects(t, objects+newLargeSettings(keys, "edited", edit))}
 	live := client.Objects[0].Unstructured()
 	reader := pods.NewReader(client)
-	c := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.Default())}.Find(t.Context(), live, "")
+	c := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}.Find(t.Context(), live, "")
 	finder := Finder{Pods: reader, Past: NewPast(h), Commands: commands{}, Now: parseClock(t, "12:10:00")}
 	return func() *facts.Differences { return finder.Find(t.Context(), live, c).Differences }
 }

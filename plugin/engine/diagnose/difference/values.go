@@ -42,9 +42,7 @@ func (s *search) maskTemplate(template map[string]any) map[string]any {
 	if path := kinds.TemplatePath(s.ref); len(path) > 0 {
 		body = fields.Set(s.workload.Object, fields.Path(path), template)
 	}
-	byPlace := s.Masker
-	byPlace.Secrets = nil
-	return kinds.Template(s.ref, byPlace.One(body))
+	return kinds.Template(s.ref, s.Masker.OneByPlace(body))
 }
 
 func (s *search) maskSides(before, after map[string]any) sides {

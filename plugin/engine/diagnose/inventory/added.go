@@ -80,7 +80,6 @@ func (c Comparison) maskAdded(o *plan.Object) []report.AddedField {
 	}
 	masker := o.Masker(c.Rules)
 	masker.Show = c.ShowAdded
-	masker.Secrets = masker.Secrets.With(c.Secrets)
 	list := report.NewAdded(o, masker)
 	for i := range list {
 		list[i].Remedy = c.AddedRemedy

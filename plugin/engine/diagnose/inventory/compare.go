@@ -34,8 +34,8 @@ type Comparison struct {
 	ToolVersion string
 	// ShowAdded doesn't mask the values of fields that were added by hand.
 	ShowAdded bool
-	// Secrets are masked in all objects. It may be nil.
-	Secrets *mask.Secrets
+	// Masker is that of the run.
+	Masker mask.Masker
 	// AddedRemedy is report.AddedField.Remedy.
 	AddedRemedy string
 }
@@ -127,9 +127,9 @@ func (c Comparison) compareBodies(
 	if rec.IsOfHelm {
 		policy.InspectsHelm = true
 		policy.IgnoreSchema = true // Helm has applied them
-		c.Secrets = addLiveSecrets(c.Secrets, rec, live)
+		c.Masker = c.Masker.With(listLiveWithSecrets(rec, live)...)
 	}
-	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
+	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, Masker: c.Masker, ToolVersion: c.ToolVersion}
 	settings.Live = map[object.Ref]*unstructured.Unstructured{}
 	for _, e := range rec.Entries {
 		settings.Live[e.Key.Ref()] = live[e.Key].Object
@@ -143,9 +143,8 @@ func (c Comparison) compareBodies(
 	if err != nil {
 		return err
 	}
-	current.Hide(c.Secrets)
 	out.Notes = current.Findings.Notes().Messages()
-	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
+	for i, shown := range report.New(current.Plan, current.Plan.Masker).Objects {
 		o := current.Objects[i]
 		added := c.maskAdded(o)
 		out.Added = append(out.Added, added...)
@@ -175,15 +174,14 @@ func (c Comparison) compareBodies(
 	return errors.Join(current.Failed()...)
 }
 
-// addLiveSecrets adds the values that a record's Secrets have now.
-func addLiveSecrets(known *mask.Secrets, rec *state.Record, live map[state.Key]Found) *mask.Secrets {
-	var bodies []map[string]any
+// listLiveWithSecrets returns the live objects of the entries with secret values.
+func listLiveWithSecrets(rec *state.Record, live map[state.Key]Found) (bodies []map[string]any) {
 	for _, e := range rec.Entries {
 		if HasHashedValues(e) && live[e.Key].Object != nil {
 			bodies = append(bodies, live[e.Key].Object.Object)
 		}
 	}
-	return mask.Masker{Secrets: known}.With(bodies...).Secrets
+	return bodies
 }
 
 // UnrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.

@@ -61,7 +61,8 @@ func hiddenRevealed(e state.Entry, body map[string]any, f Found, h mask.Hasher) 
 	}
 	body = h.Reveal(body, rules, have)
 	if len(e.Outlines) > 0 {
-		body = e.Outlines.WithStandIns(h.Fill(body, e.Outlines, mask.FindPasswords(have)))
+		passwords := e.FindOriginals(have, h).AsPasswords()
+		body = e.Outlines.Unfold(h.Fill(body, e.Outlines, h.FindPasswords(have)), passwords)
 	}
 	out, _ := otherThan(body, have).(map[string]any)
 	return out

@@ -92,7 +92,7 @@ func newStage(pods ...*unstructured.Unstructured) (*stage, *Reader) {
 	}
 	report := func(text string) { s.change(func() { s.messages = append(s.messages, text) }) }
 	r := &Reader{
-		Selection: Selection{Log: cluster.LogOptions{Tail: 5}}, Client: s, Clock: clock.RealClock{}, Masker: mask.Default(), Note: report, Warn: report,
+		Selection: Selection{Log: cluster.LogOptions{Tail: 5}}, Client: s, Clock: clock.RealClock{}, Masker: mask.New(nil), Note: report, Warn: report,
 		Print: func(l Line) error {
 			s.change(func() { s.printed = append(s.printed, l.Source+" "+l.Text) })
 			return nil

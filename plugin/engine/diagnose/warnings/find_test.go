@@ -56,7 +56,7 @@ func (s scenario) find(t *testing.T, c *stub.Reader, namespaces int) (messages, 
 		subjects[o.Ref()] = Subject{Live: o.Unstructured(), IsReady: true}
 	}
 	reader := pods.NewSurvey(c, namespaces)
-	causes := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.Default())}
+	causes := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}
 	finder := Finder{Pods: reader, NewCauseFinder: func() (cause.Finder, error) { return causes, nil }, Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
 	result := finder.Find(t.Context(), subjects)
 	for _, all := range result.Warnings {

@@ -37,7 +37,7 @@ func findWithFailedList(t *testing.T, kind, objects string) (found []Warning, un
 	t.Helper()
 	all := fixture.Objects(t, objects)
 	reader := pods.NewSurvey(failingReader{&stub.Reader{Objects: all}, kind}, 1)
-	causes := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.Default())}
+	causes := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}
 	finder := Finder{Pods: reader, NewCauseFinder: func() (cause.Finder, error) { return causes, nil }}
 	result := finder.Find(t.Context(), map[object.Ref]Subject{all[0].Ref(): {Live: all[0].Unstructured(), IsReady: true}})
 	return result.Warnings[all[0].Ref()], result.Unchecked

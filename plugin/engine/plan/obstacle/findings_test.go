@@ -126,7 +126,7 @@ func TestRefusalIsMaskedAsInTheDiff(t *testing.T) {
 	effect.Sources = []*plan.Object{service}
 	p := &plan.Plan{FailOn: failOn, Findings: plan.Findings{effect}}
 
-	shown := report.New(p, p.Masker())
+	shown := report.New(p, p.Masker)
 
 	assert.NotContains(t, shown.Effects[0].Message, "c0rrect-horse")
 	assert.Contains(t, FindInReport(shown)[0].Message, shown.Effects[0].Message)

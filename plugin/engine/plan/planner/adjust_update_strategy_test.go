@@ -53,7 +53,7 @@ func TestPlanFollowsStrategies(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			got, reader := planOne(t, tt.annotation, tt.exists)
-			shown := report.New(got.Plan, mask.Default())
+			shown := report.New(got.Plan, mask.New(nil))
 			assert.Equal(t, tt.op, got.Objects[0].Op)
 			assert.Equal(t, tt.words, shown.Objects[0].OpStrategy)
 			assert.Equal(t, tt.asked, reader.attempts)

@@ -20,7 +20,7 @@ func Against(desired, base []object.Object, config *rules.Config, secrets *mask.
 
 // Against is like the function Against, and also compares the paired objects.
 func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secrets *mask.Secrets) *plan.Plan {
-	out := &plan.Plan{Rules: config, Secrets: secrets}
+	out := &plan.Plan{Rules: config}
 	old := make(map[object.Ref]map[string]any, len(base))
 	for _, o := range base {
 		old[p.resolve(o.Ref())] = o.Body
@@ -49,6 +49,7 @@ func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secr
 		}
 	}
 	pairSimilarFiles(out.Objects[:len(desired)], out.Objects[len(desired):])
+	out.Hide(secrets)
 	return out
 }
 

@@ -129,10 +129,9 @@ func hasLostHashKey(s *subject) bool {
 
 // hasUnmaskedEntry reports whether an entry was written with other mask rules. It may hold values in
 // clear text that the current rules hide. The result is false if the entry's details can't be read. A password
-// alone is no reason to write a record: the next write hashes it.
+// alone is no difference: the next apply hashes it.
 func hasUnmaskedEntry(s *subject) bool {
-	hasher := s.planner.Hasher
-	return s.entry.UID != "" && !s.entry.HidesLike(s.Desired.Body, hasher) && !s.entry.HidesLike(s.Desired.Body, hasher.WithoutPasswords())
+	return s.entry.UID != "" && s.entry.Reveals(s.Desired.Body, s.planner.Hasher)
 }
 
 // hasStaleEntry reports whether an entry is missing or doesn't match the files.

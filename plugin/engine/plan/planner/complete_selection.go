@@ -24,7 +24,7 @@ func omitUnselected(d *draft) error {
 			whole.Objects = append(whole.Objects, newSelectable(d, e))
 		}
 	}
-	selected, err := report.New(&whole, whole.Masker()).Matches(p.Only)
+	selected, err := report.New(&whole, whole.Masker).Matches(p.Only)
 	if err != nil {
 		return err
 	}

@@ -124,6 +124,7 @@ type planContext struct {
 // newDraft finds the resource of every desired object, and of every record entry whose object was
 // removed from the files.
 func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
+	p.Masker = p.Masker.WithSecrets(p.Hasher.Secrets)
 	d := &draft{
 		planner: p,
 		inputs:  inputs,
@@ -131,7 +132,7 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 		plan: &plan.Plan{
 			Context: p.Cluster.Context(),
 			Rules:   p.Policy.Rules,
-			Secrets: p.Hasher.Secrets,
+			Masker:  p.Masker,
 			FailOn:  p.FailOn,
 		},
 		removed: collectRemoved(ctx, p, inputs),
@@ -253,7 +254,7 @@ func findMapping(ctx context.Context, s *subject) error {
 
 // newMasking collects what the record knows about the secrets of an object.
 func newMasking(p *Planner, entries ...state.Entry) plan.Masking {
-	m := plan.Masking{Secrets: p.Hasher.Secrets}
+	m := plan.Masking{Masker: p.Masker}
 	for _, e := range entries {
 		m.Recorded = append(m.Recorded, e.MaskRules()...)
 		m.Unknown = m.Unknown || e.Secrecy == state.HiddenUnknown

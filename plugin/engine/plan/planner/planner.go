@@ -43,6 +43,8 @@ type Planner struct {
 	Cluster Reader
 	Policy
 	Hasher mask.Hasher
+	// Masker is that of the run. The planner adds the secrets of Hasher.
+	Masker mask.Masker
 	// Concurrency bounds the requests in flight; 0 means 16.
 	Concurrency int
 	// ToolVersion is part of the key of cached verdicts.

@@ -52,5 +52,5 @@ func (s *subject) isHandEdit(f compare.Finding) bool {
 	if s.Ref.GroupKind() == kinds.Secret {
 		return fields.AreRelated(f.Path, fields.Path([]string{"metadata"}))
 	}
-	return !object.HasScalar(fields.Lookup(s.entry.LastApplied(), f.Unit()).V, mask.IsKeyed)
+	return !object.HasScalar(fields.Lookup(s.entry.Unfold(), f.Unit()).V, mask.IsKeyed)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
@@ -79,6 +80,9 @@ func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) m
 	rules := entry.HiddenPaths()
 	if len(rules) > 0 {
 		a = h.Reveal(a, rules, desired, live)
+	}
+	if slices.ContainsFunc(entry.Outlines, mask.Outline.IsDocument) { // a diff shows which side has changed a line
+		a = entry.Outlines.Unfold(a, entry.FindOriginals(desired, h).AsPasswords(), entry.FindOriginals(live, h).AsPasswords())
 	}
 	if !object.IsSecret(a) {
 		return compare.Normalize(a)

@@ -95,7 +95,7 @@ func TestPlanWithoutPermissionToReadOneKind(t *testing.T) {
 	require.Contains(t, got.Leftover[0].Reason, "forbidden")
 	require.Empty(t, got.Manifests[0].Gone, "the object may still exist")
 
-	shown := report.New(got.Plan, mask.Default())
+	shown := report.New(got.Plan, mask.New(nil))
 	rest, unread := shown.Compared()
 	require.Equal(t, 2, unread, "the desired Secret and the one to prune")
 	require.Error(t, plan.UncheckedError(shown.Leftover))

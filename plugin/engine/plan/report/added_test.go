@@ -22,7 +22,7 @@ func TestAddedItemOfASetIsHiddenInItsPath(t *testing.T) {
 		Diff:        plan.Diff{Before: live, After: fields.Remove(live, at)},
 		Differences: []plan.Difference{{At: at, Path: at.String(), Verdict: plan.VerdictRemove, Live: "hunter2", HasLive: true}},
 	}}}
-	r := New(p, mask.Default())
+	r := New(p, mask.New(nil))
 	text, err := json.Marshal(r)
 	require.NoError(t, err)
 	assert.NotContains(t, string(text), "hunter2")

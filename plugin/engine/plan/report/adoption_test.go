@@ -17,7 +17,7 @@ func TestAdoptionIsSummedUpOnce(t *testing.T) {
 	r := New(&plan.Plan{Objects: []*plan.Object{
 		untracked("m", "a", plan.OpAdopt, "kapp"), untracked("m", "b", plan.OpUpdate, "helm", "kapp"), untracked("m", "c", plan.OpRefuse),
 		untracked("single", "d", plan.OpAdopt, "helm"),
-	}}, mask.Default())
+	}}, mask.New(nil))
 	assert.Equal(t, []string{"2 objects exist and are not tracked yet: manifest m will adopt them, and take over the fields owned by helm, kapp. " +
 		"Values will change in 1 of them: A b"}, r.Notes)
 	var notes []string

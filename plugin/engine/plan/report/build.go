@@ -51,15 +51,13 @@ func newBuilder(p *plan.Plan, masker mask.Masker) builder {
 			bodies = append(bodies, o.Live)
 		}
 	}
-	masker.Secrets = masker.Secrets.With(p.Secrets).With(mask.FindInManifest(bodies))
+	masker = masker.WithSecrets(p.Masker.Secrets()).WithSecrets(mask.FindInManifest(bodies))
 	return builder{masker: masker, rules: p.Rules, scrubReason: p.NewReasonScrubber()}
 }
 
 // maskerFor adds the rules of an object to the masker.
 func (b builder) maskerFor(o *plan.Object) mask.Masker {
-	out := b.masker
-	out.Rules = slices.Concat(b.masker.Rules, o.MaskRules(b.rules))
-	return out
+	return b.masker.WithRules(o.MaskRules(b.rules))
 }
 
 func (b builder) build(p *plan.Plan) *Plan {

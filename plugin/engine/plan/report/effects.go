@@ -26,7 +26,7 @@ func (b builder) effects(list []plan.Finding) []plan.Finding {
 			for _, o := range e.Sources {
 				quoted := listQuotedBodies(o)
 				if len(quoted) > 0 {
-					masker.Rules = append(slices.Clip(masker.Rules), o.MaskRules(b.rules)...)
+					masker = masker.WithRules(o.MaskRules(b.rules))
 					bodies = append(bodies, quoted...)
 				}
 			}

@@ -33,7 +33,7 @@ func MaskFindings(p *plan.Plan, findings plan.Findings) plan.Findings {
 	if len(findings) == 0 { // most runs need no masker here
 		return nil
 	}
-	b := newBuilder(p, p.Masker())
+	b := newBuilder(p, p.Masker)
 	return slices.Concat(b.effects(findings.Effects()), b.remarks(findings.Remarks()))
 }
 

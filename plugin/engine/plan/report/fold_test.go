@@ -21,7 +21,7 @@ func settingsChange(namespace string, before, after any) Object {
 func TestFoldJoinsOnlyEqualRoutineChanges(t *testing.T) {
 	t.Parallel()
 	secret := func(value string) any {
-		masked := mask.Default().One(map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"key": value}})
+		masked := mask.New(nil).One(map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"key": value}})
 		return masked["stringData"]
 	}
 	for _, test := range []struct {

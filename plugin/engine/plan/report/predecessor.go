@@ -1,8 +1,6 @@
 package report
 
 import (
-	"slices"
-
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -27,7 +25,7 @@ func (b builder) predecessor(o *plan.Object) *Predecessor {
 	out := &Predecessor{Name: old.Ref.Name}
 	masker := b.maskerFor(o)
 	if old.Diff.Before != nil {
-		masker.Rules = slices.Concat(masker.Rules, old.MaskRules(b.rules))
+		masker = masker.WithRules(old.MaskRules(b.rules))
 		out.Before, out.After = masker.Pair(old.Diff.Before, old.Diff.After)
 		out.After = o.WithoutGenerated(out.After)
 		if plan.HasGeneratedName(o.Desired) {

@@ -204,7 +204,7 @@ func SelectObjects(whole *plan.Plan, only Selection) *plan.Plan {
 	if only.Empty() {
 		return whole
 	}
-	isSelected, err := New(whole, whole.Masker()).Matches(only)
+	isSelected, err := New(whole, whole.Masker).Matches(only)
 	if err != nil {
 		return whole
 	}

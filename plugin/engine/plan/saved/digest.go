@@ -54,8 +54,8 @@ func (d Digester) digest(values ...any) (string, error) {
 }
 
 // hasSecrets reports whether an object has masked values. An object without a kind counts as secret,
-// since the masker treats it like a Secret. A password doesn't count: a cluster whose passwords are only in
-// files of several lines never gets a key.
+// since the masker treats it like a Secret. A password doesn't count, since a cluster only gets its key with
+// the first apply that needs one.
 func (d Digester) hasSecrets(body map[string]any) bool {
 	if len(body) == 0 {
 		return false

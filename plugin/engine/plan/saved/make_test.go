@@ -27,7 +27,7 @@ func TestNoSecretIsInTheFile(t *testing.T) {
 
 // --show-secrets only affects the terminal. The file is always masked.
 func TestShowSecretsDoesNotReachTheFile(t *testing.T) {
-	masker := mask.Default()
+	masker := mask.New(nil)
 	masker.Show = true
 	f, err := Make(planned(t, []string{login}, nil), Digester{Key: []byte("k"), Masker: masker}, about())
 	require.NoError(t, err)
@@ -44,7 +44,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 			annotations: {kubectl.kubernetes.io/last-applied-configuration: "{}"}}}`,
 		"an object that declares itself sensitive": "{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x, annotations: {werf.io/sensitive: \"true\"}}, data: {a: b}}",
 	} {
-		_, err := Make(planned(t, []string{settings, text}, nil), Digester{Masker: mask.Default()}, about())
+		_, err := Make(planned(t, []string{settings, text}, nil), Digester{Masker: mask.New(nil)}, about())
 		require.ErrorIs(t, err, ErrNoKey, name)
 		assert.Contains(t, err.Error(), "x/s", name)
 	}
@@ -54,7 +54,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 
 // A key is also necessary if only the live object is secret, since the file has a digest of it.
 func TestWithoutAKeyLiveSecretsCannotBeSaved(t *testing.T) {
-	_, err := Make(planned(t, []string{settings}, []string{settings, login}), Digester{Masker: mask.Default()}, about())
+	_, err := Make(planned(t, []string{settings}, []string{settings, login}), Digester{Masker: mask.New(nil)}, about())
 	require.ErrorIs(t, err, ErrNoKey)
 }
 
@@ -85,7 +85,7 @@ func TestGeneratedValuesNeedAKeyOnlyIfTheirSampleIsSecret(t *testing.T) {
 		p.Objects[0].Desired.Generated = &object.Generated{
 			Paths: [][]any{{"data", "mode"}}, Sample: load(t, other)[0].Body, Inputs: text, IsSampleSecret: isSecret,
 		}
-		return Make(p, Digester{Masker: mask.Default()}, about())
+		return Make(p, Digester{Masker: mask.New(nil)}, about())
 	}
 	was, err := save(settings, false)
 	require.NoError(t, err)

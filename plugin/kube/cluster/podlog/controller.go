@@ -73,7 +73,7 @@ func (l ControllerLog) maskRecords(lines []Line, secrets []map[string]any) ([]Re
 		if err != nil {
 			decoded[i] = map[string]any{"msg": line.Text}
 		}
-		named = append(named, mask.FindByName(decoded[i])...)
+		named = append(named, mask.FindNamed(decoded[i]))
 	}
 	masker := l.Masker.With(append(slices.Clone(secrets), mask.AsSecret(named...))...)
 	records := make([]Record, len(lines))

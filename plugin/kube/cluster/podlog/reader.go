@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"iter"
-	"slices"
 	"sync"
 	"time"
 
@@ -53,9 +52,7 @@ func (r *Reader) Hide(rules []mask.Rule, live ...*unstructured.Unstructured) {
 			bodies = append(bodies, u.Object)
 		}
 	}
-	masker := r.masker
-	masker.Rules = slices.Concat(masker.Rules, rules)
-	r.masker.Secrets = masker.With(bodies...).Secrets
+	r.masker = r.masker.WithSecrets(r.masker.WithRules(rules).With(bodies...).Secrets())
 }
 
 // Unlock reads the Secrets of a Pod, so that its logs can be masked. After a *pods.SecretError, they are withheld.
@@ -155,5 +152,5 @@ func DescribeError(err error) string {
 func (r *Reader) HideSecrets(secrets *mask.Secrets) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.masker.Secrets = r.masker.Secrets.With(secrets)
+	r.masker = r.masker.WithSecrets(secrets)
 }

@@ -84,7 +84,7 @@ func FindSecrets(masker mask.Masker, releases ...Release) *mask.Secrets {
 			bodies = append(bodies, o.Body)
 		}
 	}
-	return masker.With(bodies...).Secrets.With(mask.GuessByName(values...))
+	return masker.With(bodies...).Secrets().With(mask.GuessByName(values...))
 }
 
 // storedRelease has the fields of Helm's type that a Release needs.

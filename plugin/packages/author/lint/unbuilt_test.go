@@ -32,7 +32,7 @@ func TestCheckBuilt(t *testing.T) {
 		})
 		require.NoError(t, err)
 		var got []string
-		for _, f := range CheckBuilt(t.Context(), b, mask.Default()) {
+		for _, f := range CheckBuilt(t.Context(), b, mask.New(nil)) {
 			got = append(got, string(f.Severity)+" "+f.Place())
 		}
 		assert.Equal(t, c.want, strings.Join(got, ", "), name)

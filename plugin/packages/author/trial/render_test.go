@@ -57,7 +57,7 @@ func TestGolden(t *testing.T) {
 			cluster, err := offline.Load(t.Context(), set, []byte(c.objects), "objects.yaml", "default")
 			require.NoError(t, err)
 			h := &Hooks{
-				Package: name, Runner: runner(t), Cluster: cluster, Settings: p.Settings, Values: p.Values, Masker: mask.Default(),
+				Package: name, Runner: runner(t), Cluster: cluster, Settings: p.Settings, Values: p.Values, Masker: mask.New(nil),
 				CheckValues: func(v map[string]any) error { return p.Sources.Check(t.Context(), v, schema.Check{}) },
 			}
 			require.False(t, runs(t, h, Reconciliation(set)).Failed())
@@ -76,7 +76,7 @@ func rendered(t *testing.T, p *render.Prepared) []byte {
 	r, err := p.Render(t.Context(), render.Request{Instance: render.Instance{Namespace: "default", Name: "shop"}})
 	require.NoError(t, err)
 	for _, o := range r.All() {
-		for key, value := range mask.Default().One(o.Body) {
+		for key, value := range mask.New(nil).One(o.Body) {
 			o.Body[key] = value
 		}
 	}

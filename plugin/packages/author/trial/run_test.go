@@ -27,7 +27,7 @@ func hooks(t *testing.T, set *hook.Set, objects string, values map[string]any) *
 	t.Helper()
 	cluster, err := offline.Load(t.Context(), set, []byte(objects), "objects.yaml", "default")
 	require.NoError(t, err)
-	return &Hooks{Package: "x", Runner: runner(t), Cluster: cluster, Values: values, Masker: mask.Default()}
+	return &Hooks{Package: "x", Runner: runner(t), Cluster: cluster, Values: values, Masker: mask.New(nil)}
 }
 
 // bundleOf creates and loads a bundle of shell hooks. hooks maps names to configurations and

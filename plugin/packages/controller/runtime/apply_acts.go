@@ -63,7 +63,7 @@ func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
 	isInstallation := !slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Live != nil })
 	isKept := false
 	r.set(func() {
-		masker.Secrets = a.keptSecrets
+		masker = masker.WithSecrets(a.keptSecrets)
 		a.isInstalledHere = a.isInstalledHere || isInstallation
 		isKept = a.appliedVersion == "" && !a.isInstalledHere
 	})
@@ -89,7 +89,7 @@ func (r *Runtime) keepSecrets(a *app) {
 	if !r.Guest {
 		return
 	}
-	current := r.newMasker(r.view(a)).Secrets
+	current := r.newMasker(r.view(a)).Secrets()
 	r.set(func() { a.keptSecrets = a.keptSecrets.With(current) })
 }
 

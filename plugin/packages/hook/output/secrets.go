@@ -4,7 +4,10 @@ import (
 	"regexp"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Bodies lists the objects in operations, so that mask.Scrub can remove their secrets from
@@ -14,12 +17,19 @@ func Bodies(operations []Operation) []map[string]any {
 	for _, o := range operations {
 		switch {
 		case o.Object != nil:
-			bodies = append(bodies, o.Object)
+			bodies = append(bodies, withoutName(o.Object))
 		case mask.IsSecretKind(o.Kind):
 			bodies = append(bodies, mask.AsSecret(listWrittenValues(o)))
 		}
 	}
 	return bodies
+}
+
+// withoutName keeps a name from counting as public, since a hook may name an object after a secret.
+func withoutName(body map[string]any) map[string]any {
+	nameless := unstructured.Unstructured{Object: object.Copy(body)}
+	nameless.SetName("")
+	return nameless.Object
 }
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)

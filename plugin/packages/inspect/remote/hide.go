@@ -37,7 +37,7 @@ func secretsIn(answer any) []map[string]any {
 		case map[string]any:
 			for key, inner := range v {
 				if valuesKey.MatchString(key) {
-					found = append(found, mask.FindByName(inner)...)
+					found = append(found, mask.FindNamed(inner))
 					continue
 				}
 				look(inner)

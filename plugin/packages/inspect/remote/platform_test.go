@@ -304,7 +304,7 @@ func checkShapes(t *testing.T, data []byte) {
 			assert.NotContains(t, string(text), `"`+list+`":null`)
 		}
 	}
-	held, err := parseHoldings(data, mask.Default())
+	held, err := parseHoldings(data, mask.New(nil))
 	if err != nil {
 		check(nil, err)
 	} else {

@@ -101,8 +101,8 @@ func TestStreamsReportTimeoutAndForbidden(t *testing.T) {
 func TestFailureMessageIsOneMaskedLine(t *testing.T) {
 	o := Output{Code: 1, Stderr: []byte("Error: it failed\n\n  password hunter2-hunter2 refused\nRun 'x --help' for usage.\n")}
 	secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"p": "hunter2-hunter2"}}
-	assert.Equal(t, "Error: it failed password <hidden> refused", o.errorLine(mask.Default(), secret))
+	assert.Equal(t, "Error: it failed password <hidden> refused", o.errorLine(mask.New(nil), secret))
 	o.Stderr = []byte(strings.Repeat("ä", maxMessageBytes))
-	assert.LessOrEqual(t, len(o.errorLine(mask.Default())), maxMessageBytes+len(" …"))
-	assert.Equal(t, "exit code 7", Output{Code: 7}.errorLine(mask.Default()))
+	assert.LessOrEqual(t, len(o.errorLine(mask.New(nil))), maxMessageBytes+len(" …"))
+	assert.Equal(t, "exit code 7", Output{Code: 7}.errorLine(mask.New(nil)))
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -113,7 +115,7 @@ func TestErrorsQuoteNoValue(t *testing.T) {
 func TestValuesWithSecretNamesAreSecrets(t *testing.T) {
 	v, err := ParseValues(Flags{Set: []string{"auth.password=first,auth.user=admin,existingSecret=login,tokenTTL=60,tokens={second},url=db://me:third@host"}}, nil)
 	require.NoError(t, err)
-	assert.Equal(t, []string{"first", "second", "third"}, v.Secrets())
+	assert.Equal(t, []string{"first", "second", "third"}, mask.FindNamed(v.Merged()))
 }
 
 func TestHashesNeedAKey(t *testing.T) {

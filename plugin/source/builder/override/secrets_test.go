@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 func TestKeysOfSetDecideAboutSecrets(t *testing.T) {
@@ -20,7 +22,7 @@ func TestKeysOfSetDecideAboutSecrets(t *testing.T) {
 		for argument := range strings.FieldsSeq(arguments) {
 			o, err := Parse(Flags{Set: []string{strings.ReplaceAll(argument, "%", "marker")}}, nil)
 			require.NoError(t, err)
-			assert.Equal(t, map[bool]string{true: "marker"}[isSecret], strings.Join(o.Values.Secrets(), " "), argument)
+			assert.Equal(t, map[bool]string{true: "marker"}[isSecret], strings.Join(mask.FindNamed(o.Values.Merged()), " "), argument)
 		}
 	}
 }
@@ -31,7 +33,7 @@ func TestPrivateKeyIsSecretUnderAnyName(t *testing.T) {
 		flags := Flags{SetFile: []string{"existingName=file"}, SetLiteral: []string{"blob=" + base64.StdEncoding.EncodeToString(text)}}
 		o, err := Parse(flags, func(string) ([]byte, error) { return text, nil })
 		require.NoError(t, err)
-		assert.Len(t, o.Values.Secrets(), map[bool]int{true: 2}[isSecret], block)
+		assert.Len(t, mask.FindNamed(o.Values.Merged()), map[bool]int{true: 2}[isSecret], block)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"helm.sh/helm/v4/pkg/strvals"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 )
@@ -22,9 +21,8 @@ type Values struct {
 	// Keys has the result of --set and its variants, with one entry for each single value.
 	Keys    []Key
 	setters []setter
-	secrets []string
-	// passwords are a part of secrets.
-	passwords []string
+	// merged is the result of all setters.
+	merged map[string]any
 }
 
 // setter is --set or one of its variants.
@@ -88,8 +86,7 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 			flags[key.Key] = s.flag
 		}
 	}
-	v.secrets = mask.FindInFlags(all)
-	v.passwords = mask.FindPasswordsInFlags(all)
+	v.merged = all
 	v.Keys = appendKeys(nil, Key{}, all, false)
 	for i, key := range v.Keys {
 		v.Keys[i].Flag = flags[key.Key]
@@ -189,8 +186,5 @@ func (v Values) Items() []Item {
 	return all
 }
 
-// Secrets returns the values whose keys suggest a secret, and the passwords in URLs.
-func (v Values) Secrets() []string { return v.secrets }
-
-// Passwords returns those of Secrets that only the password rule finds.
-func (v Values) Passwords() []string { return v.passwords }
+// Merged returns the values of --set and its variants. Don't change them.
+func (v Values) Merged() map[string]any { return v.merged }

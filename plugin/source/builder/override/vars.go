@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Vars has the values of --var by name.
@@ -33,13 +31,8 @@ func (v Vars) Items() (all []Item) {
 	return all
 }
 
-// Secrets returns the values that would be secret with --set.
-func (v Vars) Secrets() []string { return mask.FindInFlags(v.toValues()) }
-
-// Passwords returns those of Secrets that only the password rule finds.
-func (v Vars) Passwords() []string { return mask.FindPasswordsInFlags(v.toValues()) }
-
-func (v Vars) toValues() map[string]any {
+// ToValues returns the variables as if --set had given them.
+func (v Vars) ToValues() map[string]any {
 	values := map[string]any{}
 	for name, value := range v {
 		values[name] = value

@@ -1,0 +1,71 @@
+package mask
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+func nest(key string, value any) map[string]any {
+	first, rest, isNested := strings.Cut(key, ".")
+	if isNested {
+		value = nest(rest, value)
+	}
+	return map[string]any{first: value}
+}
+
+func TestAFlagIsJudgedByItsWholeKey(t *testing.T) {
+	for assignment, isHidden := range map[string]bool{
+		"secrets.smtp=correct horse":                   true,
+		"auth.ldap=hunter2":                            true,
+		"db.password=postgres":                         true,
+		"stripeKey=sk_test_0a1b2c3d4e":                 true,
+		"hook.token=https://chat.example/Kq7vXw2LpR9s": true,
+		"auth.type=Kq7vXw2LpR9s":                       true,
+		"ingress.tlsSecret=shop-tls":                   false,
+		"auth.existingSecret=db-login":                 false,
+		"auth.secretName=db-login":                     false,
+		"auth.secretKeys.passwordKey=db-password":      false,
+		"auth.mode=oidc-strict":                        false,
+		"clientAuth=required":                          false,
+		"proxy.auth-url=https://login.example/check":   false,
+		"authentik.logLevel=debug":                     false,
+		"auth.handler=org.example.auth.PlainHandler":   false,
+		"sortKey=name":                                 false,
+		"tokenSeconds=3600":                            false,
+	} {
+		key, value, _ := strings.Cut(assignment, "=")
+		assert.Equal(t, isHidden, len(FindInFlags(nest(key, value), nil)) > 0, assignment)
+	}
+}
+
+func TestAFlagThatReachesASecretIsHiddenUnlessItIsAName(t *testing.T) {
+	flags := nest("auth.tokenType", "my-own-words")
+	assert.Empty(t, FindInFlags(flags, nil))
+	assert.Equal(t, []string{"my-own-words"}, FindInFlags(flags, []map[string]any{newSecret("a", map[string]any{"b": "my-own-words"})}))
+	assert.Empty(t, FindInFlags(nest("password", "shopfront"), []map[string]any{newPod(map[string]any{"image": "team/shopfront:2"})}))
+}
+
+func TestEveryFieldOfACustomResourceIsJudged(t *testing.T) {
+	for assignment, isHidden := range map[string]bool{
+		"password=hunter":                        true,
+		"values.grafana.adminPassword=hunter":    true,
+		"values.oauth.client_secret=my-own-word": true,
+		"values.secrets.smtp=Kq7vXw2LpR9s":       true,
+		"passwordSecretRef.name=db-login":        false,
+		"passwordSecretRef.key=password":         false,
+		"credentialsSecret=db-login":             false,
+		"tls.secretName=shop-tls":                false,
+		"auth.type=scram-sha-512":                false,
+		"clientAuth=required":                    false,
+		"encryptedData.password=AgBy3i4OJSWK":    false,
+	} {
+		key, value, _ := strings.Cut(assignment, "=")
+		body := map[string]any{"apiVersion": "example.com/v1", "kind": "Release", "spec": nest(key, value)}
+		assert.Equal(t, isHidden, !object.Equal(body, Masker{}.One(body)), assignment)
+		assert.Equal(t, isHidden, len(Hasher{}.Hidden(body)) > 0, assignment)
+	}
+}

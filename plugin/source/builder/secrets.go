@@ -1,0 +1,46 @@
+package builder
+
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// FindInSecrets returns what the password rule must know about the Secrets of the results, including those that are hooks.
+func FindInSecrets(results []Result) *mask.Secrets {
+	var bodies []map[string]any
+	for _, r := range results {
+		bodies = append(bodies, listBodies(r.Objects, r.Releases)...)
+	}
+	return mask.FindInManifest(bodies)
+}
+
+// findSecrets returns the value of Result.Secrets.
+func (b Builder) findSecrets(built content) *mask.Secrets {
+	bodies := listBodies(built.Objects, built.releases)
+	flags := slices.Concat(mask.FindInFlags(b.Overrides.Values.Merged(), bodies), mask.FindInFlags(b.Overrides.Vars.ToValues(), bodies))
+	names := []string{b.Namespace}
+	for _, r := range built.releases {
+		names = append(names, r.ListNames()...)
+	}
+	return built.secrets.With(b.secrets()).With(mask.NewSecrets(flags...)).WithNames(bodies, names...)
+}
+
+// ListNames returns the names of the release, of its namespace and of its chart.
+func (r Release) ListNames() []string {
+	return []string{r.Name, r.Namespace, r.RunNamespace, r.Chart.Name}
+}
+
+// listBodies includes the hooks.
+func listBodies(objects []object.Object, releases []Release) (bodies []map[string]any) {
+	for _, o := range objects {
+		bodies = append(bodies, o.Body)
+	}
+	for _, release := range releases {
+		for _, hook := range release.Hooks {
+			bodies = append(bodies, hook.Object.Body)
+		}
+	}
+	return bodies
+}
