@@ -2,6 +2,8 @@ package printers
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -36,9 +38,15 @@ func (l EffectLine) Sign() string {
 }
 
 // FoldEffects returns the lines of the block. It keeps all warnings, and counts the other lines if
-// there are many.
-func FoldEffects(list []plan.Finding, names Names) []EffectLine {
+// there are many. A limited role skips the same checks in every run, so these share a line unless listsAll is set.
+func FoldEffects(list []plan.Finding, names Names, listsAll bool) []EffectLine {
 	var out []EffectLine
+	isDenied := func(e plan.Finding) bool { return e.IsDenied }
+	denied := slice.Filter(list, isDenied)
+	foldsDenied := !listsAll && len(foldEqualEffects(denied, names)) > 1
+	if foldsDenied {
+		list = slice.Reject(list, isDenied)
+	}
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
 		texts := foldEqualEffects(slice.Filter(list, func(e plan.Finding) bool { return e.Weight() == severity }), names)
 		more := len(texts) - maxMinorEffects
@@ -49,7 +57,20 @@ func FoldEffects(list []plan.Finding, names Names) []EffectLine {
 			out = append(out, EffectLine{severity, CleanCell(text)})
 		}
 	}
+	if foldsDenied {
+		out = append(out, EffectLine{plan.SeverityNotChecked, describeDenied(denied)})
+	}
 	return out
+}
+
+func describeDenied(list []plan.Finding) string {
+	var types []string
+	for _, e := range list {
+		if !slices.Contains(types, e.Type) {
+			types = append(types, e.Type)
+		}
+	}
+	return "not checked, since you lack permissions: " + strings.Join(types, ", ") + " (--explain lists them)"
 }
 
 func foldEqualEffects(list []plan.Finding, names Names) []string {
@@ -77,12 +98,12 @@ func foldEqualEffects(list []plan.Finding, names Names) []string {
 }
 
 // EffectLines returns the block for a log, or nil.
-func EffectLines(list []plan.Finding) []string {
+func EffectLines(list []plan.Finding, listsAll bool) []string {
 	if len(list) == 0 {
 		return nil
 	}
 	lines := []string{EffectsTitle}
-	for _, l := range FoldEffects(list, Names{}) {
+	for _, l := range FoldEffects(list, Names{}, listsAll) {
 		lines = append(lines, "  "+l.Sign()+" "+l.Text)
 	}
 	return lines

@@ -7,12 +7,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 type destroyOptions struct {
@@ -21,7 +21,7 @@ type destroyOptions struct {
 }
 
 func newDestroy(env *cli.Env) *cobra.Command {
-	o := &destroyOptions{write: write.NewOptions(releases.OperationDestroy)}
+	o := &destroyOptions{write: write.NewOptions(state.OperationDestroy)}
 	cmd := &cobra.Command{
 		Use:     "destroy [-f FILE]",
 		GroupID: groupChange,

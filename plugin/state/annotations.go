@@ -82,6 +82,9 @@ const (
 	ResultInterrupted = "interrupted"
 )
 
+// OperationDestroy is the name of a destroy in records and revisions.
+const OperationDestroy = "destroy"
+
 // currentFormat is the last format of docs/reference/record.md that needs a conversion.
 const currentFormat = 4
 

@@ -51,3 +51,7 @@ func MarkPreview(all []CreatedNamespace) []CreatedNamespace {
 	}
 	return all
 }
+
+func hasPreview(all []CreatedNamespace) bool {
+	return slices.ContainsFunc(all, func(n CreatedNamespace) bool { return n.IsPreview })
+}

@@ -134,7 +134,7 @@ func (e Entry) Has(o object.Object, h mask.Hasher) (bool, error) {
 	if err != nil {
 		return same, err
 	}
-	same = same || (len(e.Hidden) > 0 && h.MatchesAt(o.Body, e.ContentHash, e.Hidden))
+	same = same || e.hasWithOtherPasswords(o.Body, h)
 	if same || e.Key.Namespace == o.Namespace() {
 		return same, nil
 	}

@@ -26,6 +26,8 @@ type Header struct {
 	DefaultNamespace          string
 	NamespaceOrigin           NamespaceOrigin
 	Namespaces                []string
+	// HasPreviewNamespace is set if the record has created a Namespace as a preview.
+	HasPreviewNamespace bool
 	// TypedNamespaces are those of the record's last run.
 	TypedNamespaces []string
 }
@@ -41,6 +43,8 @@ func (r *Record) Header() Header {
 		NamespaceOrigin:  r.NamespaceOrigin,
 		Namespaces:       r.Namespaces(),
 		TypedNamespaces:  r.LastRun.TypedNamespaces,
+
+		HasPreviewNamespace: hasPreview(r.CreatedNamespaces),
 	}
 }
 
@@ -106,6 +110,7 @@ func newHeader(at Address, first *unstructured.Unstructured) Header {
 		NamespaceOrigin:  NamespaceOrigin(annotations[AnnotationNamespaceOrigin]),
 		TypedNamespaces:  lastRun(first).TypedNamespaces,
 	}
+	h.HasPreviewNamespace = hasPreview(decodeCreatedNamespaces(annotations[AnnotationCreatedNamespaces]))
 	text := annotations[NamespacesAnnotation]
 	if text != "" {
 		h.Namespaces = strings.Split(text, ",")

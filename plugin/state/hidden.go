@@ -72,9 +72,20 @@ func (e Entry) HidesLike(body map[string]any, h mask.Hasher) bool {
 // Reveals reports whether the entry has plain text of a body in a place that the rules or secret sources of h hide.
 func (e Entry) Reveals(body map[string]any, h mask.Hasher) bool {
 	readable := slice.Reject(e.Outlines, func(o mask.Outline) bool { return o.Text == mask.Hidden })
-	hashed := readable.Exclude(e.Hidden)
-	return slices.ContainsFunc(h.WithoutPasswords().Hidden(body), func(p object.Path) bool {
-		return !slices.ContainsFunc(hashed, func(other object.Path) bool { return slices.Equal(p, other) })
+	return !containsPaths(readable.Exclude(e.Hidden), h.WithoutPasswords().Hidden(body))
+}
+
+// hasWithOtherPasswords reports whether the entry has a body, and only the password rule has judged it in another way.
+func (e Entry) hasWithOtherPasswords(body map[string]any, h mask.Hasher) bool {
+	if len(e.Hidden) == 0 || !h.MatchesAt(body, e.ContentHash, e.Hidden) {
+		return false
+	}
+	return containsPaths(h.Hidden(body), e.Outlines.Exclude(e.Hidden))
+}
+
+func containsPaths(all, wanted []object.Path) bool {
+	return !slices.ContainsFunc(wanted, func(p object.Path) bool {
+		return !slices.ContainsFunc(all, func(other object.Path) bool { return slices.Equal(p, other) })
 	})
 }
 

@@ -62,6 +62,16 @@ type OverrideHashes struct {
 	KeyID string `json:"keyID"`
 	// Hashes maps the name of an override, such as "--values hotfix.yaml", to the hash for each of its keys.
 	Hashes map[string]map[string]string `json:"hashes"`
+	// OfFiles has, for each key of --set and its variants, the hash of its value in the files. It is optional in format 5.
+	OfFiles map[string]string `json:"ofFiles,omitempty"`
+}
+
+func (h *OverrideHashes) add(more *OverrideHashes) {
+	maps.Copy(h.Hashes, more.Hashes)
+	if h.OfFiles == nil {
+		h.OfFiles = maps.Clone(more.OfFiles)
+	}
+	maps.Copy(h.OfFiles, more.OfFiles)
 }
 
 // Rendering returns how a release was rendered. ok is false if that isn't recorded.
@@ -86,9 +96,9 @@ func (r *Record) AddOverrides(newer []Rendering) []Rendering {
 		}
 		joined := &OverrideHashes{KeyID: other.Overrides.KeyID, Hashes: map[string]map[string]string{}}
 		if own.Overrides != nil && own.Overrides.KeyID == joined.KeyID {
-			maps.Copy(joined.Hashes, own.Overrides.Hashes)
+			joined.add(own.Overrides)
 		}
-		maps.Copy(joined.Hashes, other.Overrides.Hashes)
+		joined.add(other.Overrides)
 		out[i].Overrides = joined
 	}
 	return out

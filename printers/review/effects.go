@@ -18,7 +18,7 @@ const (
 func (o layout) effectLines(list []plan.Finding) []styled {
 	styles := map[plan.Severity]style{plan.SeverityWarning: styleBad, plan.SeverityNotChecked: styleNote}
 	var out []styled
-	for _, l := range printers.FoldEffects(list, o.Names) {
+	for _, l := range printers.FoldEffects(list, o.Names, o.Explain) {
 		out = append(out, as(styles[l.Severity], l.Sign()+" "+o.Names.Shorten(l.Text)))
 	}
 	return out

@@ -25,7 +25,7 @@ func TestEffectsAreFoldedAndWarningsAreKept(t *testing.T) {
 		name := fmt.Sprint(i)
 		list = append(list, newEffect(plan.SeverityNotChecked, name, "is equal"), newEffect(plan.SeverityInfo, name, name), newEffect(plan.SeverityWarning, name, name))
 	}
-	lines := printers.EffectLines(list)
+	lines := printers.EffectLines(list, false)
 	require.Len(t, lines, 1+20+9+1)
 	assert.Equal(t, []string{
 		"    … and 12 more lines (-o json lists all effects)",

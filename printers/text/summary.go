@@ -113,7 +113,7 @@ func waitCounts(s report.Summary) string {
 // differences, changes that only affect records, and leftover objects.
 func (p *printer) notes(r *report.Plan) {
 	lines := append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.NoteLines(r, p.Options)...)
-	lines = append(lines, printers.EffectLines(r.Effects)...)
+	lines = append(lines, printers.EffectLines(r.Effects, p.Options.Explain)...)
 	if len(lines) == 0 && p.Options.Concludes && !r.Differs() && r.Remarks.Count(plan.TypeRemovedManifest) == 0 {
 		lines = []string{"No differences."}
 	}

@@ -72,8 +72,7 @@ func (p *player) checkGuideJob(t *testing.T, flags []string, runHelm func() resu
 	return reasons, done
 }
 
-// listData returns the Namespaces and CRDs that aren't being deleted, and their PVCs and Queues that aren't either.
-// Our guards protect all of these, even if they are empty.
+// listData returns the PVCs and Queues that aren't being deleted, also not with their Namespace or CRD.
 func (p *player) listData(t *testing.T) sets.Set[types.UID] {
 	t.Helper()
 	isAlive := func(u *unstructured.Unstructured) bool { return u.GetDeletionTimestamp() == nil }
@@ -89,7 +88,6 @@ func (p *player) listData(t *testing.T) sets.Set[types.UID] {
 			continue
 		}
 		require.NoError(t, err)
-		found.Insert(home.GetUID())
 		resource, _ := schema.ParseResourceArg(place.resource)
 		list, err := p.client.Resource(*resource).Namespace(place.namespace).List(t.Context(), metav1.ListOptions{})
 		if apierrors.IsNotFound(err) { // the CRD was deleted meanwhile
@@ -233,9 +231,9 @@ func listRiskyUpgrades() map[string]riskyUpgrade {
 		"PVC of a hook":        {history: "release pvc.hook=pre-install", values: "pvc.hook=pre-upgrade", want: deletesData, needsLegacyWait: true},
 		"PVC becomes a hook":   {history: "release pvc.keep=true", values: "pvc.hook=post-upgrade,pvc.keep=true", want: deletesData, needsLegacyWait: true},
 		"Namespace with a PVC": {history: "release namespace=true," + keptPVC, values: "mode=b", want: deletesData},
-		"empty Namespace":      {history: "release namespace=true", values: "mode=b", want: deletesData},
+		"empty Namespace":      {history: "release namespace=true", values: "mode=b"},
 		"CRD with objects":     {history: "release crd=true" + addQueue, values: "mode=b", want: deletesData},
-		"CRD without objects":  {history: "release crd=true; await 'lists v1'", values: "mode=b", want: deletesData},
+		"CRD without objects":  {history: "release crd=true; await 'lists v1'", values: "mode=b"},
 	}
 }
 

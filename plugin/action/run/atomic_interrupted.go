@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
@@ -22,7 +22,7 @@ func followsInterruptedApply(m plan.Manifest) bool {
 }
 
 func isApply(r history.Revision) bool {
-	return r.Operation != OperationRollback && r.Operation != releases.OperationDestroy
+	return r.Operation != OperationRollback && r.Operation != state.OperationDestroy
 }
 
 // findInterrupted returns the interrupted runs that a failure of this one would undo too, by manifest.

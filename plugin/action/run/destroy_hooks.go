@@ -148,7 +148,7 @@ func readInstalledRevisions(ctx context.Context, set *manifestSet, rec *state.Re
 		return nil, err
 	}
 	all := slice.Filter(past.ListStarted(), func(r history.Revision) bool {
-		return r.Operation != releases.OperationDestroy && r.Result != history.RolledBack
+		return r.Operation != state.OperationDestroy && r.Result != history.RolledBack
 	})
 	if len(all) == 0 || all[len(all)-1].Imported == history.FromRecord {
 		return []history.Revision{fromRecord}, nil

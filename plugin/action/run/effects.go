@@ -2,21 +2,41 @@ package run
 
 import (
 	"context"
+	"slices"
+
+	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 func (compared *objectPlan) newFinder() effects.Finder {
 	finder := effects.Finder{Cluster: compared.conn.client, Pods: compared.result.Pods}
 	finder.IsPreview = compared.conn.loaded.File.IsPreview(compared.conn.loaded.Source.Environment)
+	finder.IsPreviewSet = compared.conn.newPreviewTest()
 	for _, in := range compared.set.manifests {
 		if in.Unselected {
 			finder.Unselected = append(finder.Unselected, in.Objects...)
 		}
 	}
 	return finder
+}
+
+// newPreviewTest returns effects.Finder.IsPreviewSet. If the records can't be listed, no ApplySet is that of a preview.
+func (conn *connection) newPreviewTest() func(context.Context, string) bool {
+	reader := conn.store.NewReader()
+	return func(ctx context.Context, id string) bool {
+		headers, err := reader.List(ctx)
+		if err != nil {
+			klog.V(2).InfoS("the previews are unknown", "error", err)
+		}
+		return slices.ContainsFunc(headers, func(h state.Header) bool {
+			isPreview := h.HasPreviewNamespace || (!h.IsInstallation && conn.loaded.File.IsPreview(h.Qualifier))
+			return isPreview && h.ApplySetID() == id
+		})
+	}
 }
 
 // addEffects gives a plan the effects of its selected part.

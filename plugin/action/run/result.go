@@ -25,7 +25,7 @@ type Observer interface {
 	Begin(isUndo bool) (receive func(apply.Event), end func(), err error)
 	// Ended receives the outcome of such a phase.
 	Ended(Phase)
-	HookDone(release string, event helm.Event, hook object.Ref)
+	HookDone(release string, event helm.Event, hooks ...object.Ref)
 	// HookLogged receives a line of a running hook, for Options.FollowsHookLogs.
 	HookLogged(LogLine)
 	TestPassed(test string)

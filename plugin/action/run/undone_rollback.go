@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -22,8 +23,8 @@ const (
 	maxRestoredImages = 3
 )
 
-// findUndoneRollbacks reports the manifests whose plan restores files or images that a rollback has removed.
-func findUndoneRollbacks(ctx context.Context, lookup *records.Lookup, p *plan.Plan) (findings plan.Findings) {
+// findUndoneRollbacks reports the manifests whose plan restores files, Pods or images that a rollback has removed.
+func findUndoneRollbacks(ctx context.Context, lookup *records.Lookup, p *plan.Plan, hasher mask.Hasher) (findings plan.Findings) {
 	changed := map[string][]*plan.Object{}
 	for _, o := range p.Objects {
 		if o.Op != plan.OpNone {
@@ -39,7 +40,7 @@ func findUndoneRollbacks(ctx context.Context, lookup *records.Lookup, p *plan.Pl
 			findings.Add(describeUnreadRollback(m, err).In(m.Name))
 			continue
 		}
-		if f, isUndone := describeUndoneRollback(m, past, digestFiles(p, m.Name), changed[m.Name]); isUndone {
+		if f, isUndone := describeUndoneRollback(p, m, past, hasher); isUndone {
 			findings.Add(f.In(m.Name))
 		}
 	}
@@ -65,18 +66,22 @@ func mayHaveRollback(rec *state.Record) bool {
 	return rec != nil && (rec.LastRun.Revision >= minRollbackRevision || rec.LastRun.RecordOnly)
 }
 
-// describeUndoneRollback returns a warning for the same files, and a note for the same image in other files.
-func describeUndoneRollback(
-	m plan.Manifest, past *history.History, filesDigest string, changed []*plan.Object,
-) (f plan.Finding, isUndone bool) {
+// describeUndoneRollback returns a warning for the same files or Pods, and a note for the same image with other settings.
+func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History, hasher mask.Hasher) (f plan.Finding, isUndone bool) {
 	timeline := rollback.Timeline(past.ListStarted())
-	if undone, ok := timeline.FindRolledBack(filesDigest); ok && followsRollback(m.Record) {
+	if undone, ok := timeline.FindRolledBack(digestFiles(p, m.Name)); ok && followsRollback(m.Record) {
 		return plan.Warning(plan.TypeUndoneRollback,
 			"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
 			m.Name, undone.Number, timeline.Current().RollbackTo), true
 	}
 	removed := images.FindRolledBack(past)
-	restored := removed.ListRestored(changed)
+	objects := p.ListObjects(m.Name)
+	if workloads, number := rollback.FindRedeployed(past, objects, hasher); len(workloads) > 0 {
+		return plan.Warning(plan.TypeUndoneRollback,
+			"manifest %s: %s would again run as in revision %d, which was rolled back to revision %d. Revert that release, or deploy its fix",
+			m.Name, wording.List(workloads, maxRestoredImages), number, removed.RollbackTo), true
+	}
+	restored := removed.ListRestored(objects)
 	if len(restored) == 0 {
 		return plan.Finding{}, false
 	}
@@ -85,8 +90,8 @@ func describeUndoneRollback(
 		m.Name, wording.List(restored, maxRestoredImages), removed.RollbackTo), true
 }
 
-// describeUnreadRollback reports a history that can't be read. Only the run after a rollback can have the warning, so
-// --fail-on warning stops no later run, and a later run needs no permission for the history.
+// describeUnreadRollback reports a history that can't be read. Only the run after a rollback is sure to need it, so
+// a later run needs no permission for the history.
 func describeUnreadRollback(m plan.Manifest, readErr error) plan.Finding {
 	f := plan.NotChecked(plan.TypeUndoneRollback,
 		"manifest %s: not checked: whether the files undo the last rollback: %v", m.Name, readErr)

@@ -216,7 +216,7 @@ func (o *Options) isForPeople() bool {
 // NoteFindings prints the fields added by hand and the effects to stderr, for an output that has no
 // place for them.
 func NoteFindings(env *cli.Env, r *report.Plan) {
-	for _, line := range append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.EffectLines(r.Effects)...) {
+	for _, line := range append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.EffectLines(r.Effects, false)...) {
 		env.Note("%s", line)
 	}
 }
@@ -286,3 +286,6 @@ func PrintRemarks(env *cli.Env, remarks plan.Findings) {
 		env.Remark(line)
 	}
 }
+
+// Explains reports whether the user has passed --explain.
+func (o *Options) Explains() bool { return o.explain }

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Replanning implements run.Observer.
@@ -32,8 +33,12 @@ func (d *display) ConfirmInterrupt(ctx context.Context) bool {
 }
 
 // HookDone implements run.Observer.
-func (d *display) HookDone(release string, event helm.Event, hook object.Ref) {
-	d.env.Note("hook %s of release %s: %s is done", event, release, hook)
+func (d *display) HookDone(release string, event helm.Event, hooks ...object.Ref) {
+	if len(hooks) == 1 {
+		d.env.Note("hook %s of release %s: %s is done", event, release, hooks[0])
+		return
+	}
+	d.env.Note("hooks %s of release %s: %s are done", event, release, wording.List(hooks, len(hooks)))
 }
 
 // HookLogged implements run.Observer.
@@ -53,6 +58,7 @@ func (d *display) Begin(isUndo bool) (receive func(apply.Event), end func(), err
 	if err != nil {
 		return nil, nil, err
 	}
+	w.explains = d.view.Explains()
 	w.reasonsShown = d.view.ShowsReasons(d.env)
 	return func(e apply.Event) {
 		if e.Type != apply.EventEnded || !w.stream { // a stream gets its only end from streamEnd

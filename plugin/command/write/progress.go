@@ -66,6 +66,8 @@ type progressWriter struct {
 	stream bool
 	// reasonsShown is set if the user has seen why the plan refuses objects.
 	reasonsShown bool
+	// explains is set by --explain.
+	explains bool
 }
 
 // writer creates the progressWriter for the options.
@@ -104,7 +106,8 @@ func (w *progressWriter) receive(e apply.Event) {
 	if w.reasonsShown && (e.Op == plan.OpRefuse || e.Op == plan.OpBlocked || e.Op == plan.OpError) {
 		e.Reason = run.SeeAbove
 	}
-	if w.stream || !e.Provisional {
+	isShown := !e.Provisional && (!e.IsMinor || w.explains)
+	if w.stream || isShown {
 		w.write(toProgressEvent(e))
 	}
 }

@@ -71,6 +71,8 @@ type Event struct {
 	// Provisional is set for an EventWaiting about an object that was only read as metadata. If the
 	// run really has to wait, a later event explains why.
 	Provisional bool
+	// IsMinor is set for a step that only --explain and the stream of events show.
+	IsMinor bool
 	// Elapsed is the time since the object, or the run, was started.
 	Elapsed time.Duration
 	// Settled is the number of objects with an outcome, Total the number of all objects.

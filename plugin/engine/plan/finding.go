@@ -46,6 +46,8 @@ type Finding struct {
 	// IsOptional is set if the cause of SeverityNotChecked is a right that --fail-on doesn't require.
 	IsOptional bool `json:"optional,omitempty"`
 	IsEffect   bool `json:"-"`
+	// IsDenied is set if only missing permissions are the cause of SeverityNotChecked.
+	IsDenied bool `json:"-"`
 	// IsDanger is set for a warning that even stops a rollback.
 	IsDanger bool `json:"-"`
 	// FailOnName is the value of --fail-on for the finding, if that isn't Type.

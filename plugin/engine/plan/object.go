@@ -89,6 +89,8 @@ type Contents struct {
 	Objects []object.Ref
 	// IsPartial is set if a list has failed or is forbidden.
 	IsPartial bool
+	// IsEmpty is set if nothing at all is lost with it, except what the run deletes anyway.
+	IsEmpty bool
 }
 
 // Dependent is an object that is deleted together with another one.

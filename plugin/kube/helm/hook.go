@@ -62,6 +62,12 @@ func (h Hook) Deletes(p DeletePolicy) bool {
 	return slices.Contains(h.DeletePolicies, p) && !kinds.IsDefinition(h.Object.Ref())
 }
 
+// GrantsAccess reports whether a hook is a ServiceAccount, a role or a binding. Such hooks only serve other hooks.
+func (h Hook) GrantsAccess() bool {
+	ref := h.Object.Ref()
+	return ref.GroupKind() == kinds.ServiceAccount || ref.Group == kinds.Role.Group
+}
+
 // HooksAt returns the hooks of an event in the order in which Helm runs them: by
 // weight, then by name, then by Helm's order of kinds.
 func HooksAt(all []Hook, e Event) []Hook {

@@ -1,12 +1,14 @@
 package links
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // AnyHost stands for the requests of a rule that names no host.
@@ -15,6 +17,13 @@ const AnyHost = ""
 // HasBackends reports whether a kind is an Ingress or a route.
 func HasBackends(kind schema.GroupKind) bool {
 	return slices.ContainsFunc(readIndex().from[kind], func(r *Row) bool { return r.Use == AsBackend })
+}
+
+// ListKindsWithBackends returns the kinds of HasBackends, sorted.
+func ListKindsWithBackends() []schema.GroupKind {
+	all := slice.Filter(slices.Collect(maps.Keys(readIndex().from)), HasBackends)
+	slices.SortFunc(all, func(a, b schema.GroupKind) int { return strings.Compare(a.String(), b.String()) })
+	return all
 }
 
 // ListBackends returns the Services that get requests from an Ingress or a route, by host and in the order of

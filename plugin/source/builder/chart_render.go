@@ -80,9 +80,10 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, mask.ScrubError(err, answers.Objects()...)
 	}
+	request.Release.Revision = all.releases[0].Revision
+	request.Release.Upgrade = request.Release.Revision > 1
+	renderer, all = renderer.keepRandomValues(ctx, request.Release, all)
 	of := &all.releases[0]
-	request.Release.Revision = of.Revision
-	request.Release.Upgrade = of.Revision > 1
 	of.DecisiveNull, err = b.HelmUpgrade.findDecisiveNull(ctx, renderer.renderings, request.Release)
 	if err != nil {
 		return content{}, err
@@ -102,6 +103,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	of.OverriddenKeys = overriddenKeys
+	of.ValuesOfFiles = fromFiles
 	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
 	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues, FromFiles: fromFiles})
 	return all, nil
@@ -133,7 +135,7 @@ func (m modes) describeValues(ctx context.Context, of *Release, search chart.Key
 	for _, key := range m.matchValues(m.renderings.FindUnusedKeys(ctx, search)) {
 		of.OverriddenKeys[key.String()] = []string{key.Key}
 	}
-	if !m.FindUnusedValues {
+	if !m.FindUnusedValues && (m.History == nil || !m.History.HasOtherInputs(*of)) {
 		return
 	}
 	search.FromFiles = nil

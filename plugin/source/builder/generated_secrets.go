@@ -111,10 +111,16 @@ func (m modes) noteRandomText(ctx context.Context, release chart.Release) error 
 	if err != nil {
 		return err
 	}
+	m.secretGenerators.add(m.newSecretGenerator(release, result))
+	return nil
+}
+
+// newSecretGenerator returns one without values if the chart has made neither.
+func (m modes) newSecretGenerator(release chart.Release, result *chart.Result) SecretGenerator {
 	hasRandomText := slices.ContainsFunc(result.Generators, chart.MakesRandomText)
 	hasKeys := slices.ContainsFunc(result.Generators, chart.MakesPrivateKey)
 	if !hasRandomText && !hasKeys {
-		return nil
+		return SecretGenerator{}
 	}
 	objects := listTemplated(result.Objects, result.Hooks)
 	request := m.request
@@ -136,8 +142,7 @@ func (m modes) noteRandomText(ctx context.Context, release chart.Release) error 
 			return all
 		})
 	}
-	m.secretGenerators.add(generator)
-	return nil
+	return generator
 }
 
 func renderTextSamples(ctx context.Context, r *chart.Renderings, release chart.Release) (first, second secretValues, _ error) {

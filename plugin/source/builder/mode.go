@@ -24,6 +24,10 @@ type History interface {
 	HelmRevision(ctx context.Context, r Release) (int, error)
 	// Owns reports whether a live object is one that Helm would have marked as part of the release.
 	Owns(release helm.Key, live map[string]any) bool
+	// HasWritten reports whether a live Secret is an object or a hook of the release, or has stayed after it.
+	HasWritten(release helm.Key, live map[string]any) bool
+	// HasOtherInputs reports whether the last apply had another chart or other values than r.Inputs.
+	HasOtherInputs(r Release) bool
 }
 
 // InstallOnly is a part of a release that its chart renders only for an installation. Once the

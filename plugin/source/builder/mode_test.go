@@ -108,4 +108,6 @@ metadata: {name: a}
 	assert.ErrorContains(t, err, "give a password")
 }
 
-func (past) Owns(helm.Key, map[string]any) bool { return false }
+func (past) Owns(helm.Key, map[string]any) bool       { return false }
+func (past) HasWritten(helm.Key, map[string]any) bool { return false }
+func (past) HasOtherInputs(Release) bool              { return false }

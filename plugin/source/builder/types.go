@@ -230,6 +230,8 @@ type Release struct {
 	SkipsCRDs   bool
 	// Values are those that the user has given. They are nil if the program helmfile has rendered the release.
 	Values map[string]any
+	// ValuesOfFiles are Values without --set and its variants.
+	ValuesOfFiles map[string]any
 	// OverriddenKeys has the keys of the values that each override sets, by its name.
 	OverriddenKeys map[string][]string
 	// FindFinalValues returns Values merged over the defaults of the chart. It is nil if Values is.
@@ -238,6 +240,8 @@ type Release struct {
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.
 	Unanswered []string
+	// KeptValues has the keys of each Secret for which a random function has returned the live value.
+	KeptValues map[object.Ref][]string
 	// UnusedValues are warnings about keys of the values that have no effect.
 	UnusedValues []string
 	// DecisiveNull is the key of a null for which Helm 3 may render something else. It is only set for a HelmUpgrade.
@@ -321,7 +325,7 @@ type Builder struct {
 	SkipCRDs bool
 	// FindGenerated sets Object.Generated for the objects and hooks of charts.
 	FindGenerated bool
-	// FindUnusedValues sets Release.UnusedValues.
+	// FindUnusedValues sets Release.UnusedValues, also if the chart and its values are those of the last apply.
 	FindUnusedValues bool
 	// Cluster is the cluster for which charts are rendered. It may be nil.
 	Cluster Cluster

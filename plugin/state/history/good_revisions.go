@@ -122,3 +122,30 @@ func (h *History) isRecorded(r Revision) bool {
 	hasFailed := slices.ContainsFunc(now, func(v version) bool { return v.IsNeverReady })
 	return changes.Updated+changes.Deleted == 0 && !hasFailed
 }
+
+// SplitAtLastRollback returns positions in a list of revisions. left has those that the last rollback has left, the newest
+// first: the last good release, and the failed runs and rollbacks after it. A run that --atomic has undone has left nothing.
+// since has the rollback, and the good revisions after it. Both are empty without a rollback.
+func SplitAtLastRollback(all []Revision) (left, since []int) {
+	at := len(all) - 1
+	for at >= 0 && all[at].RollbackTo == 0 {
+		at--
+	}
+	if at < 0 {
+		return nil, nil
+	}
+	for i := at - 1; i >= 0 && all[i].Number > all[at].RollbackTo; i-- {
+		if all[i].Result != RolledBack {
+			left = append(left, i)
+		}
+		if all[i].Result == Done && all[i].RollbackTo == 0 {
+			break
+		}
+	}
+	for i := at; i < len(all); i++ {
+		if i == at || all[i].IsGood() {
+			since = append(since, i)
+		}
+	}
+	return left, since
+}

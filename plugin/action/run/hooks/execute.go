@@ -111,6 +111,8 @@ func (h *hook) report(e apply.Event) {
 	if h.replaces && e.Op == plan.OpCreate {
 		e.Op = plan.OpReplace
 	}
+	isRoutine := e.Type != apply.EventFailed && e.Type != apply.EventRefused && e.Type != apply.EventWarning && e.Type != apply.EventRetrying
+	e.IsMinor = h.GrantsAccess() && isRoutine && e.Type != apply.EventProgress
 	h.Report(e)
 }
 

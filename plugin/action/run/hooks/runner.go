@@ -46,8 +46,8 @@ type Runner struct {
 	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.
 	Report func(apply.Event)
-	// Done is called after each hook that has succeeded.
-	Done func(release string, event helm.Event, hook object.Ref)
+	// Done is called after each hook that has succeeded. It gets neighbouring hooks for permissions together.
+	Done func(release string, event helm.Event, hooks ...object.Ref)
 	// Hasher and Masker are those of the run.
 	Hasher mask.Hasher
 	Masker mask.Masker
@@ -57,13 +57,19 @@ type Runner struct {
 // after the last one, since a hook may need an earlier one, such as its ServiceAccount.
 func (r Runner) Run(ctx context.Context, release string, hooks []helm.Hook, event helm.Event) error {
 	var done []*hook
-	for _, h := range helm.HooksAt(hooks, event) {
+	var unreported []object.Ref
+	all := helm.HooksAt(hooks, event)
+	for i, h := range all {
 		one := &hook{Runner: r, Hook: h, release: release, event: event}
 		if err := one.run(ctx); err != nil {
 			return errors.Join(one.explain(err), one.discard(ctx, helm.OnFailure), discardAll(ctx, done))
 		}
 		done = append(done, one)
-		r.Done(release, event, one.ref())
+		unreported = append(unreported, one.ref())
+		if !h.GrantsAccess() || i+1 == len(all) || !all[i+1].GrantsAccess() {
+			r.Done(release, event, unreported...)
+			unreported = nil
+		}
 	}
 	slices.Reverse(done) // as Helm does, but only after a success
 	return discardAll(ctx, done)

@@ -28,55 +28,30 @@ type RolledBack struct {
 func FindRolledBack(past *history.History) RolledBack { return newTimeline(past).findRolledBack() }
 
 func (all timeline) findRolledBack() RolledBack {
-	at := all.indexLastRollback()
-	if at < 0 {
+	revisions := make([]history.Revision, len(all))
+	for i, r := range all {
+		revisions[i] = r.Revision
+	}
+	left, since := history.SplitAtLastRollback(revisions)
+	if len(since) == 0 {
 		return RolledBack{}
 	}
-	found := RolledBack{RollbackTo: all[at].RollbackTo, places: map[string]sets.Set[place]{}, inUse: sets.New[string]()}
-	for _, r := range all[:at].listLeft(found.RollbackTo) {
-		for container, image := range r.listKnownImages() {
+	found := RolledBack{RollbackTo: all[since[0]].RollbackTo, places: map[string]sets.Set[place]{}, inUse: sets.New[string]()}
+	for _, i := range left {
+		for container, image := range all[i].listKnownImages() {
 			if found.places[image] == nil {
 				found.places[image] = sets.New[place]()
 			}
 			found.places[image].Insert(container)
 		}
 	}
-	for i, r := range all[at:] {
-		if i > 0 && !r.IsGood() {
-			continue
-		}
-		for container, image := range r.listKnownImages() {
+	for _, i := range since {
+		for container, image := range all[i].listKnownImages() {
 			found.places[image].Delete(container)
 			found.inUse.Insert(image)
 		}
 	}
 	return found
-}
-
-func (all timeline) indexLastRollback() int {
-	for i, r := range slices.Backward(all) {
-		if r.RollbackTo > 0 {
-			return i
-		}
-	}
-	return -1
-}
-
-// listLeft returns the revisions that a following rollback leaves: the last good release, and the failed runs and
-// rollbacks after it. A run that --atomic has undone has left nothing to remove.
-func (all timeline) listLeft(rollbackTo int) (left timeline) {
-	for _, r := range slices.Backward(all) {
-		if r.Number <= rollbackTo {
-			break
-		}
-		if r.Result != history.RolledBack {
-			left = append(left, r)
-		}
-		if r.Result == history.Done && r.RollbackTo == 0 {
-			break
-		}
-	}
-	return left
 }
 
 func (r revision) listKnownImages() map[place]string {

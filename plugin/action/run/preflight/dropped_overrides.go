@@ -25,8 +25,8 @@ type Overrides struct {
 	// ChangedKeys has the values of charts that change without an override, by its name. It lacks the overrides whose
 	// values the record has no hashes of.
 	ChangedKeys map[string][]string
-	// RevertedKeys has the changed values that a remaining values file sets, by the name of the missing override. The
-	// user may have edited that file on purpose, so they only get a note.
+	// RevertedKeys has the changed values that the user may have edited in a file on purpose, by the name of the missing
+	// override. They only get a note.
 	RevertedKeys map[string][]string
 	// KnownImages are the names of the images for which this run needs no --image.
 	KnownImages sets.Set[string]

@@ -3,6 +3,7 @@ package releases
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -95,6 +96,17 @@ func (w SecretWrite) describeGenerated(release string, keys []string) plan.Findi
 func (w SecretWrite) describeUnchecked(cause error) plan.Finding {
 	return plan.NotChecked(plan.TypeGeneratedValue, "not checked: whether %s gets new random text in every run: %v",
 		w.Ref.Brief(), cause).In(w.Manifest).About(w.Ref)
+}
+
+// ListKeptValues returns a note for each Secret whose random values the build has replaced by the live ones.
+func (s Set) ListKeptValues() (notes plan.Findings) {
+	for _, r := range s.listApplied() {
+		for _, ref := range slices.SortedFunc(maps.Keys(r.KeptValues), object.CompareRefs) {
+			notes.Add(plan.Note(plan.TypeSecret, "release %s keeps the live %s of Secret %s, which its chart makes at random. To rotate a value, set it",
+				r.Name, wording.List(r.KeptValues[ref], maxNamedKeys), ref.Name).In(r.manifest))
+		}
+	}
+	return notes
 }
 
 // CheckGeneratedSecrets is SecretWrite.Check for an object of a plan. It adds the warnings to the plan.

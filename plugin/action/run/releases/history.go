@@ -79,6 +79,12 @@ func (h history) HelmRevision(ctx context.Context, r builder.Release) (int, erro
 	return revision, nil
 }
 
+// HasOtherInputs implements builder.History.
+func (h history) HasOtherInputs(r builder.Release) bool {
+	last, recorded := findRendering(h.set.Records[h.manifest], r)
+	return recorded && h.set.Selected[h.manifest] && last.Inputs != r.Inputs
+}
+
 // findRendering returns the last rendering of a release. rec may be nil.
 func findRendering(rec *state.Record, r builder.Release) (last state.Rendering, recorded bool) {
 	if rec == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // HookComparer returns the diff of a hook, or nil if it has none. last is nil unless the record has the hook.
@@ -35,13 +36,22 @@ func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 		shown = append(shown, h)
 	}
 	for _, event := range []helm.Event{r.before, r.after} {
+		var access []object.Ref
 		for _, h := range r.hooksAt(event) {
 			note := plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hook %s of release %s",
 				r.manifest, event, nameHook(h), r.Name)
 			note.HasHookDiff = slices.ContainsFunc(shown, func(other helm.Hook) bool {
 				return object.Equal(other.Object.Body, h.Object.Body)
 			})
+			if h.GrantsAccess() && !note.HasHookDiff {
+				note.Severity = plan.SeverityDetail
+				access = append(access, nameHook(h))
+			}
 			current.Findings.Add(note.In(r.manifest))
+		}
+		if len(access) > 0 {
+			current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hooks for permissions of release %s: %s",
+				r.manifest, event, r.Name, wording.List(access, maxNamedHooks)).In(r.manifest))
 		}
 	}
 	return len(shown)

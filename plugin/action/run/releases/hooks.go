@@ -177,16 +177,13 @@ func isInstalled(rec *state.Record, release builder.Release) bool {
 	})
 }
 
-// OperationDestroy is the name of a destroy in records and revisions.
-const OperationDestroy = "destroy"
-
 // hasReleases reports whether a manifest was applied completely, and not destroyed since. A destroy that was
 // killed may have left its last objects without ending the releases.
 func hasReleases(rec *state.Record) bool {
 	if rec == nil || rec.LastSyncedAt.IsZero() {
 		return false
 	}
-	if rec.LastRun.Operation != OperationDestroy || rec.LastRun.Result == state.ResultPartial {
+	if rec.LastRun.Operation != state.OperationDestroy || rec.LastRun.Result == state.ResultPartial {
 		return true
 	}
 	return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return !prune.IsProtected(e.Key.Ref()) })

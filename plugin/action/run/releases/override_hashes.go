@@ -28,11 +28,19 @@ func (s Set) hashOverrides(r builder.Release) *state.OverrideHashes {
 		return nil
 	}
 	stored := &state.OverrideHashes{KeyID: s.hash(nil), Hashes: map[string]map[string]string{}}
+	hashOfFiles := s.hashValues(r.ValuesOfFiles)
+	ofFiles := map[string]string{}
 	for name, keys := range r.OverriddenKeys {
 		stored.Hashes[name] = map[string]string{}
 		for _, key := range keys {
 			stored.Hashes[name][key] = hash(key)
+			if !isValuesFile(name) {
+				ofFiles[key] = hashOfFiles(key)
+			}
 		}
+	}
+	if len(ofFiles) > 0 { // as it is read back
+		stored.OfFiles = ofFiles
 	}
 	return stored
 }
@@ -50,16 +58,22 @@ func (s Set) newValueHasher(r builder.Release) (hash func(key string) string, is
 	if final == nil {
 		return nil, false
 	}
-	values := override.Flatten(final)
+	return s.hashValues(final), true
+}
+
+func (s Set) hashValues(all map[string]any) func(key string) string {
+	values := override.Flatten(all)
 	return func(key string) string {
 		value, exists := values[key]
 		return s.hash(fmt.Appendf(nil, "value %q %t %q", key, exists, value))[:valueHashDigits]
-	}, true
+	}
 }
+
+func isValuesFile(name string) bool { return override.ParseName(name).Flag == override.FlagValues }
 
 // FindDroppedValues judges the overrides of a manifest's recorded releases, if one of them isn't given. For each
 // missing name, dropped has the keys that no flag sets now and whose values change. It lacks the names that can't be
-// judged. reverted has the changed keys that now get their values from a values file that the last run had too.
+// judged. reverted has the changed keys that the user may have edited in a file on purpose.
 func (s Set) FindDroppedValues(manifest string, given []string) (dropped, reverted map[string][]string) {
 	dropped = map[string][]string{}
 	reverted = map[string][]string{}
@@ -80,17 +94,17 @@ func (s Set) FindDroppedValues(manifest string, given []string) (dropped, revert
 			continue
 		}
 		for name := range recorded {
-			var changed []string
-			if slices.Contains(missing, name) {
-				changed = listChangedKeys(last.Overrides.Hashes[name], hash, listOverriddenKeys(r))
+			if _, isJudged := dropped[name]; !isJudged {
+				dropped[name] = nil
 			}
-			dropped[name] = append(dropped[name], changed...)
 		}
-		replacing := listReplacingKeys(r, recorded)
+		mayBeEdited := s.newEditTest(r, last.Overrides)
 		for _, name := range missing {
-			for _, key := range listChangedKeys(last.Overrides.Hashes[name], hash, replacing) {
-				if !slices.Contains(dropped[name], key) {
+			for _, key := range listChangedKeys(last.Overrides.Hashes[name], hash, listReplacingKeys(r, recorded)) {
+				if mayBeEdited(name, key) {
 					reverted[name] = append(reverted[name], key)
+				} else {
+					dropped[name] = append(dropped[name], key)
 				}
 			}
 		}
@@ -98,12 +112,25 @@ func (s Set) FindDroppedValues(manifest string, given []string) (dropped, revert
 	return dropped, reverted
 }
 
+// newEditTest returns a function that reports whether the files may have another value for the key of a missing override
+// than in the last run. If the record doesn't tell, that holds for each key of --values.
+func (s Set) newEditTest(r builder.Release, last *state.OverrideHashes) func(name, key string) bool {
+	hashOfFiles := s.hashValues(r.ValuesOfFiles)
+	overridden := listOverriddenKeys(r)
+	return func(name, key string) bool {
+		if earlier, isKnown := last.OfFiles[key]; isKnown && !isValuesFile(name) {
+			return earlier != hashOfFiles(key)
+		}
+		return slices.ContainsFunc(overridden, func(other string) bool { return override.Overlap(key, other) })
+	}
+}
+
 // listReplacingKeys returns the keys of --set and of new values files. They replace a missing override on purpose.
 func listReplacingKeys(r builder.Release, recorded map[string][]string) (keys []string) {
 	backwards := override.Matcher{LastKeys: r.OverriddenKeys, GivenKeys: recorded}
 	added := backwards.FindMissing(slices.Sorted(maps.Keys(r.OverriddenKeys)), slices.Sorted(maps.Keys(recorded)))
 	for name, own := range r.OverriddenKeys {
-		if override.ParseName(name).Flag != override.FlagValues || slices.Contains(added, name) {
+		if !isValuesFile(name) || slices.Contains(added, name) {
 			keys = append(keys, own...)
 		}
 	}
@@ -115,8 +142,7 @@ func listReplacingKeys(r builder.Release, recorded map[string][]string) (keys []
 func listRecordedKeys(stored *state.OverrideHashes, lastRun state.Run) map[string][]string {
 	keys := map[string][]string{}
 	for name, hashes := range stored.Hashes {
-		isFile := override.ParseName(name).Flag == override.FlagValues
-		isReplaced := isFile && lastRun.Result == state.ResultPartial && !slices.Contains(lastRun.Overrides, name)
+		isReplaced := isValuesFile(name) && lastRun.Result == state.ResultPartial && !slices.Contains(lastRun.Overrides, name)
 		if !isReplaced {
 			keys[name] = slices.Collect(maps.Keys(hashes))
 		}

@@ -6,8 +6,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -33,6 +35,12 @@ func (h history) Owns(release helm.Key, live map[string]any) bool {
 		return true
 	}
 	return entry.ContentHash != "" && (entry.UID == "" || entry.UID == string(u.GetUID()))
+}
+
+// HasWritten implements builder.History.
+func (h history) HasWritten(release helm.Key, live map[string]any) bool {
+	isHook := fields.TextAt(live, "metadata", "annotations", helm.HookOfAnnotation) == h.manifest+"/"+release.Name
+	return isHook || helm.FindRelease(live) == release || plan.IsKeptFor(live, h.manifest) || h.Owns(release, live)
 }
 
 // isOfOtherRelease tells the releases of one helmfile apart. The record doesn't, so it relies on the usual

@@ -61,6 +61,7 @@ func (s Set) PlanTakeovers(
 		if policy.AdoptApplied && !inputs[i].Record.Exists {
 			s.reportUnknownReleases(ctx, inputs[i].Manifest)
 		}
+		s.compareAdoptedValues(ctx, inputs[i].Manifest)
 		for _, key := range s.findListedReleases(inputs[i].Manifest) {
 			planned, err := t.planTakeover(ctx, inputs[i].Manifest, key, policy.AdoptApplied)
 			if err != nil {

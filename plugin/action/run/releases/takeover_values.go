@@ -1,6 +1,8 @@
 package releases
 
 import (
+	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -36,6 +38,29 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 				"manifest %s: Helm's release %s has values that this run lacks: %s. To keep them, add the output of: %s",
 				manifest, key.Name, wording.List(missing, maxNamedValues), command).In(manifest))
 		}
+	}
+}
+
+// compareAdoptedValues is compareValues for the first apply after "state adopt". Only Helm's revision still has the values.
+func (s Set) compareAdoptedValues(ctx context.Context, manifest string) {
+	rec := s.Records[manifest]
+	built, _ := s.findResult(manifest)
+	for _, r := range built.Releases {
+		key := newKey(r)
+		_, isRendered := findRendering(rec, r)
+		if isRendered || !s.Selected[manifest] || s.Listed[key] > 0 || !isInstalled(rec, r) {
+			continue
+		}
+		stored, err := storage.ReadUnlisted(ctx, s.Client, s.StorageNamespaces.Locate(key))
+		if err != nil {
+			unknown := plan.NotChecked(plan.TypeHelmValues,
+				"manifest %s: not checked: whether this run has the values of Helm's release %s: %v", manifest, key.Name, err)
+			unknown.HasFailed = errors.Is(err, storage.ErrUnavailable)
+			s.Remarks.Add(unknown.In(manifest))
+			continue
+		}
+		s.Hide(stored)
+		s.compareValues(manifest, key, stored)
 	}
 }
 

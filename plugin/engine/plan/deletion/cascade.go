@@ -30,6 +30,10 @@ type sortedMembers struct {
 	contained, untracked int
 }
 
+func (m *sortedMembers) hasOnlyDeleted() bool {
+	return m.untracked+len(m.desired)+len(m.kept)+len(m.recorded)+len(m.dependents) == 0
+}
+
 // describeCascades adds what goes with each object to the plan.
 func describeCascades(ctx context.Context, c *check) {
 	staying := indexStaying(c.plan, c.Desired)
@@ -54,6 +58,7 @@ func describeCascades(ctx context.Context, c *check) {
 		o.Loss.MayLoseClaims = c.hasUnlistedClaims(o) || hasDataDeleter
 		o.Loss.Owned = found.owned
 		o.Loss.Contents = listContents(o, c.cascades[o])
+		o.Loss.Contents.IsEmpty = found.hasOnlyDeleted() && !c.cascades[o].isPartial && len(o.Loss.Contents.Objects) == 0
 		text := c.describeContents(o, found)
 		if text != "" {
 			o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))

@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -37,7 +38,8 @@ type clusterView struct {
 	// hookRuns is Finder.Hooks. hooks has their objects, and lastingHooks those that exist after the run.
 	hookRuns            []plan.HookRun
 	hooks, lastingHooks view.Bodies
-	// comparesFiles, isPreview and helmRelease are those of the Finder.
+	// comparesFiles, isPreview, isPreviewSet and helmRelease are those of the Finder.
+	isPreviewSet             func(context.Context, string) bool
 	comparesFiles, isPreview bool
 	helmRelease              helm.Key
 
@@ -74,6 +76,7 @@ func newClusterView(f Finder, p *plan.Plan) *clusterView {
 		lastingHooks:   plan.IndexHooks(slice.Reject(f.Hooks, func(h plan.HookRun) bool { return h.IsLost })),
 		comparesFiles:  f.ComparesFiles,
 		isPreview:      f.IsPreview,
+		isPreviewSet:   f.IsPreviewSet,
 		helmRelease:    f.HelmRelease,
 		omitted:        map[*plan.Object]bool{},
 		reservedClaims: map[object.Ref]bool{},

@@ -6,9 +6,6 @@ import (
 	"strings"
 	"sync"
 
-	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/component-helpers/auth/rbac/validation"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -202,9 +199,11 @@ func readAccount(user object.Ref, pod map[string]any) object.Ref {
 
 // isGranted reports whether the files allow a ServiceAccount a verb on a core kind in a namespace.
 func (c *creators) isGranted(account object.Ref, verb string, target object.Ref) bool {
-	wanted := []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{strings.ToLower(target.Kind) + "s"}, Verbs: []string{verb}}}
 	return slices.ContainsFunc(slices.Concat(c.bindings()[""][account], c.bindings()[target.Namespace][account]), func(b binding) bool {
-		isCovered, _ := validation.Covers(readRules(c.all()[b.role]), wanted)
-		return isCovered || slices.Contains([]string{"cluster-admin", "admin", "edit"}, b.role.Name)
+		return isEditor(b.role) || allowsAny(readRules(c.all()[b.role]), []string{verb}, target)
 	})
+}
+
+func isEditor(role object.Ref) bool {
+	return slices.Contains([]string{"cluster-admin", "admin", "edit"}, role.Name)
 }

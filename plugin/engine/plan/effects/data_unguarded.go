@@ -53,6 +53,8 @@ func (cv *clusterView) describeGuardedLoss(c *view.Change) string {
 	switch {
 	case c.Op != plan.OpDelete && c.Op != plan.OpReplace:
 		return ""
+	case c.Loss.Contents.IsEmpty && (c.Is(kinds.Namespace) || kinds.IsDefinition(c.Ref)):
+		return ""
 	case c.Is(kinds.Namespace):
 		return " with all objects in it"
 	case kinds.IsDefinition(c.Ref):

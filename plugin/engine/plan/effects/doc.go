@@ -11,7 +11,7 @@
 //     A check that joins a released type doesn't report a missing right, since --fail-on TYPE would then need
 //     more rights. runCheck reports a failed list for every check.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
-//     each changed Pod template gets one dry run. Secrets and ConfigMaps are read by name.
+//     each changed Pod template gets one dry run, and a second one after a refusal. Secrets and ConfigMaps are read by name.
 //   - No check searches the plan or the Pods for each object. It uses an index of the clusterView.
 //   - The package doesn't change the plan or the cluster. Messages are unmasked.
 package effects

@@ -79,6 +79,8 @@ type Finder struct {
 	ComparesFiles bool
 	// IsPreview is set if the plan is that of a preview.
 	IsPreview bool
+	// IsPreviewSet reports whether the ID of an ApplySet is that of a preview. It may be nil.
+	IsPreviewSet func(ctx context.Context, id string) bool
 	// HelmRelease is set if the plan predicts Helm.
 	HelmRelease helm.Key
 	// Hooks are those of charts that run. The hooks of one release must be in their order.
@@ -227,6 +229,7 @@ func (cv *clusterView) newEffect(name string, f finding) plan.Finding {
 	e.IsRecreate = f.isRecreate
 	if len(f.errs) > 0 {
 		e.Message += ": " + describeErrors(cv.plan.Actor, f.errs)
+		e.IsDenied = !slices.ContainsFunc(f.errs, func(err error) bool { return err != nil && !apierror.IsPermissionDenied(err) })
 	}
 	for _, c := range f.causes {
 		e.Sources = append(e.Sources, c.Object)

@@ -33,7 +33,7 @@ func (s hookStart) checkNeeds(ctx context.Context) (out []finding) {
 	h := s.hook
 	user := &view.Change{Object: &plan.Object{Ref: h.Ref, Desired: h.Object}, After: h.Object.Body}
 	var late, absent []string
-	isCertain := !s.followsCreator()
+	isCertain := false
 	for _, n := range listNeeds(h.Ref, h.Object.Body) {
 		holder, err := s.findHolder(ctx, n)
 		if n.isMetBy(holder) || s.isExpected(user, n, holder) {
@@ -49,7 +49,8 @@ func (s hookStart) checkNeeds(ctx context.Context) (out []finding) {
 			late = append(late, n.String())
 		default:
 			absent = append(absent, n.String())
-			isCertain = isCertain || s.Deletes(n.ref) || s.hooks[n.ref] != nil // the run itself removes it
+			isRemovedByRun := s.Deletes(n.ref) || s.hooks[n.ref] != nil
+			isCertain = isCertain || isRemovedByRun || !s.followsCreator(ctx, n.ref)
 		}
 	}
 	if len(late) > 0 {
@@ -70,11 +71,13 @@ func listOnce(names []string) string {
 
 func (s hookStart) isHarmless() bool { return s.hook.IsDetached || kinds.IsIdle(s.hook.Object.Body) }
 
-// followsCreator reports whether the run first starts a program or an operator, which may create objects that no file
+// followsCreator reports whether the run first starts a program or an operator, which may write an object that no file
 // names. Controllers also fill a new namespace.
-func (s hookStart) followsCreator() bool {
+func (s hookStart) followsCreator(ctx context.Context, wanted object.Ref) bool {
 	mayCreate := func(ref object.Ref) bool { return kinds.IsWorkload(ref) || !kinds.IsBuiltIn(ref.Group) }
-	isEarlierHook := func(h plan.HookRun) bool { return mayCreate(h.Ref) }
+	isEarlierHook := func(h plan.HookRun) bool {
+		return mayCreate(h.Ref) && (!h.IsRunnable() || s.mayWrite(ctx, readAccount(h.Ref, kinds.PodSpec(h.Ref, h.Object.Body)), wanted))
+	}
 	isEarlierChange := func(c *view.Change) bool { return mayCreate(c.Ref) && s.isWrittenBefore(c.Object) }
 	return s.Creates(newRef(kinds.Namespace, "", s.hook.Ref.Namespace)) ||
 		slices.ContainsFunc(s.hookRuns[:s.position], isEarlierHook) ||

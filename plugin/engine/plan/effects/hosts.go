@@ -5,9 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
@@ -41,12 +46,62 @@ func (cv *clusterView) checkHost(ctx context.Context, old, defaults []view.Route
 	if err != nil && !cv.comparesFiles {
 		return []finding{notChecked(h.Owner, "lost hosts", err)}
 	}
-	loss := describeHostLoss(h, slices.Concat(others, live.FindServing(h.Host)))
+	isOfPreview := func(r view.Route) bool {
+		body, _ := cv.FindAfter(ctx, r.Owner) // the list has it
+		return cv.isOfPreview(ctx, r.Owner, body)
+	}
+	later := slices.Concat(others, slice.Reject(live.FindServing(h.Host), isOfPreview))
+	if describeHostLoss(h, later) == "" {
+		return nil
+	}
+	loss := describeHostLoss(h, append(later, cv.findOtherServers(ctx, h)...))
 	if loss == "" {
 		return nil
 	}
 	goesWhole := len(others) == 0 && len(slice.Reject(services, cv.Deletes)) == 0
 	return []finding{warn(h.Owner, "%s", loss).noteIf(goesWhole)}
+}
+
+// findOtherServers returns the live rules for a host in the Ingresses and accepted routes of all kinds and namespaces.
+// Without the permission for all namespaces, it searches that of the host. Unreadable ones don't count.
+func (cv *clusterView) findOtherServers(ctx context.Context, h view.Route) (found []view.Route) {
+	optional := cv.Fork()
+	lists := cluster.Map(links.ListKindsWithBackends(), func(kind schema.GroupKind) view.Bodies {
+		all, err := optional.ListBefore(ctx, kind, "")
+		if err != nil {
+			all, _ = optional.ListBefore(ctx, kind, h.Owner.Namespace)
+		}
+		return all
+	})
+	for _, all := range lists {
+		for ref, body := range all {
+			var own view.Routes
+			own.Add(ref, body)
+			serving := own.FindServing(h.Host)
+			if len(serving) > 0 && cv.FindPlanned(ref) == nil && isAccepted(ref, body) && !cv.isOfPreview(ctx, ref, body) {
+				found = append(found, serving...)
+			}
+		}
+	}
+	return found
+}
+
+// isAccepted reports whether a Gateway has accepted a route. An Ingress needs no such consent.
+func isAccepted(ref object.Ref, body map[string]any) bool {
+	if fields.TextAt(body, "metadata", "deletionTimestamp") != "" {
+		return false
+	}
+	return ref.Kind == "Ingress" || slices.ContainsFunc(fields.MapsAt(fields.MapAt(body, "status"), "parents"), func(parent map[string]any) bool {
+		return slices.ContainsFunc(fields.MapsAt(parent, "conditions"), func(c map[string]any) bool {
+			return c["type"] == "Accepted" && c["status"] == "True"
+		})
+	})
+}
+
+// isOfPreview reports whether an object outside the plan belongs to a preview, which ends soon.
+func (cv *clusterView) isOfPreview(ctx context.Context, ref object.Ref, body map[string]any) bool {
+	applySet := fields.TextAt(body, "metadata", "labels", state.PartOfLabel)
+	return applySet != "" && cv.FindPlanned(ref) == nil && cv.isPreviewSet != nil && cv.isPreviewSet(ctx, applySet)
 }
 
 // hasBackend reports whether a Service of a host exists. An unreadable one counts.

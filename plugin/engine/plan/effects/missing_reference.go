@@ -60,7 +60,7 @@ func findMissingReferences(ctx context.Context, cv *clusterView) []finding {
 			out = append(out, cv.checkRemovedKeys(ctx, c)...)
 		}
 	}
-	return out
+	return append(out, cv.checkLostHooks(ctx)...)
 }
 
 // readNeedsAhead sends the requests of checkNeeds together. The view keeps each answer and each error.
@@ -87,7 +87,7 @@ func (cv *clusterView) isProvided(ref object.Ref) bool {
 // checkNeeds returns one finding for all missing objects and keys of a workload.
 func (cv *clusterView) checkNeeds(ctx context.Context, c *view.Change) []finding {
 	var out []finding
-	var missing []string
+	var missing, copied []string
 	old := sets.New(listNeeds(c.Ref, c.Before)...)
 	seen := sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.After) {
@@ -98,15 +98,27 @@ func (cv *clusterView) checkNeeds(ctx context.Context, c *view.Change) []finding
 		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "missing references", err))
-		case text != "" && !seen.Has(text):
-			seen.Insert(text)
+		case text == "" || seen.Has(text):
+		case cv.mayBeCopied(ctx, n.ref):
+			copied = append(copied, text)
+		default:
 			missing = append(missing, text)
 		}
+		seen.Insert(text)
+	}
+	if len(copied) > 0 {
+		out = append(out, inform(c.Ref, "only starts when a controller has copied %s into its new namespace", wording.List(copied, maxNames)))
 	}
 	if len(missing) == 0 {
 		return out
 	}
 	return append(out, describeNeeds(c.Ref, missing).noteIf(kinds.IsIdle(c.After) || c.CountPodsAfter() == 0))
+}
+
+// mayBeCopied reports whether the platform may add a missing object to a Namespace that the run creates.
+func (cv *clusterView) mayBeCopied(ctx context.Context, ref object.Ref) bool {
+	isOfRun := cv.FindPlanned(ref) != nil || cv.hooks[ref] != nil
+	return !isOfRun && cv.Creates(newRef(kinds.Namespace, "", ref.Namespace)) && cv.MayExistAnywhere(ctx, ref)
 }
 
 func describeNeeds(user object.Ref, missing []string) finding {
@@ -127,6 +139,9 @@ func (cv *clusterView) describeMissing(
 ) (string, error) {
 	if cv.isProvided(n.ref) {
 		return "", nil
+	}
+	if cv.losesHook(n.ref) && !isExpected(nil) {
+		return describeLostHook(n.ref), nil
 	}
 	o := cv.FindPlanned(n.ref)
 	c := cv.FindChange(n.ref)
@@ -161,7 +176,8 @@ func (cv *clusterView) checkRemovedKeys(ctx context.Context, config *view.Change
 	}
 	var out []finding
 	index, err := cv.needs.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
-		return cv.indexNeeds(ctx, config.Ref.Namespace)
+		pods, err := cv.ListSettingUsers(ctx, config.Ref.Namespace, view.Active)
+		return cv.indexNeeds(config.Ref.Namespace, pods), err
 	})
 	users := index[config.Ref]
 	if err != nil {
@@ -183,9 +199,8 @@ func (cv *clusterView) checkRemovedKeys(ctx context.Context, config *view.Change
 
 // indexNeeds returns the needs of the workloads that get no new Pods, by the needed object and the
 // workload. Each need occurs once.
-func (cv *clusterView) indexNeeds(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
+func (cv *clusterView) indexNeeds(namespace string, pods []view.Pod) map[object.Ref]map[object.Ref][]need {
 	users := map[object.Ref][]need{}
-	pods, err := cv.ListSettingUsers(ctx, namespace, view.Active)
 	for _, p := range pods {
 		users[p.Owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.Object)
 	}
@@ -209,5 +224,5 @@ func (cv *clusterView) indexNeeds(ctx context.Context, namespace string) (map[ob
 			seen.Insert(n)
 		}
 	}
-	return index, err
+	return index
 }

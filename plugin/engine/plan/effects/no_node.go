@@ -2,6 +2,7 @@ package effects
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 
@@ -27,7 +28,7 @@ func findUnplacedPods(ctx context.Context, cv *clusterView) (out []finding) {
 		}
 		return nodes, err
 	})
-	isAutoscaled := sync.OnceValue(func() bool { return cv.hasNodeAutoscaler(ctx) })
+	mayGetNodes := sync.OnceValue(func() bool { return cv.mayGetOtherNodes(ctx) })
 	for _, c := range cv.ListChanges() {
 		if !changesPlacement(c) {
 			continue
@@ -40,7 +41,9 @@ func findUnplacedPods(ctx context.Context, cv *clusterView) (out []finding) {
 		why := explainNoNode(kinds.PodSpec(c.Ref, c.After), nodes)
 		switch {
 		case why == "" || explainNoNode(kinds.PodSpec(c.Ref, c.Before), nodes) != "":
-		case isAutoscaled():
+		case slices.ContainsFunc(nodes, isStandIn):
+			out = append(out, inform(c.Ref, "needs another node of the host cluster: %s", why))
+		case mayGetNodes():
 			out = append(out, inform(c.Ref, "needs a new node from the autoscaler: %s", why))
 		default:
 			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(kinds.IsIdle(c.After)))
@@ -75,12 +78,17 @@ func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
 	return "no node has the labels that they require"
 }
 
-// hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
-func (cv *clusterView) hasNodeAutoscaler(ctx context.Context) bool {
+// standInLabel marks the nodes of a vcluster. They lack the labels of the host's nodes, and only exist while they have Pods.
+const standInLabel = "vcluster.loft.sh/fake-node"
+
+func isStandIn(node *corev1.Node) bool { return node.Labels[standInLabel] == "true" }
+
+// mayGetOtherNodes looks for the traces of vcluster, Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
+func (cv *clusterView) mayGetOtherNodes(ctx context.Context) bool {
 	nodes, _ := cv.ListBefore(ctx, kinds.Node, "") // the caller has read them
 	for _, node := range nodes {
 		for _, key := range append(fields.Keys(fields.MapAt(node, "metadata", "labels")), fields.Keys(fields.MapAt(node, "metadata", "annotations"))...) {
-			if strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
+			if key == standInLabel || strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
 				return true
 			}
 		}
@@ -89,6 +97,8 @@ func (cv *clusterView) hasNodeAutoscaler(ctx context.Context) bool {
 	if err == nil && len(pools) > 0 {
 		return true
 	}
-	status, err := cv.FindBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
-	return err == nil && status != nil
+	return slices.ContainsFunc([]string{metav1.NamespaceSystem, "openshift-machine-api"}, func(namespace string) bool {
+		status, err := cv.FindBefore(ctx, newRef(kinds.ConfigMap, namespace, "cluster-autoscaler-status"))
+		return err == nil && status != nil
+	})
 }

@@ -76,7 +76,7 @@ func findOccupiedNodes(ctx context.Context, cv *clusterView) (out []finding) {
 			case isBlocked:
 				f := warn(c.Ref, "has no room until %s stops: a required anti-affinity keeps their Pods apart. %s",
 					old.Ref.Brief(), cv.adviseToStop(old.Ref))
-				out = append(out, f.noteIf(cv.hasNodeAutoscaler(ctx)))
+				out = append(out, f.noteIf(cv.mayGetOtherNodes(ctx)))
 			}
 		}
 	}

@@ -65,10 +65,7 @@ func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
 
 // checkAdmission sends one Pod of the new template as a dry run.
 func (cv *clusterView) checkAdmission(ctx context.Context, c *view.Change) []finding {
-	m, err := cv.cluster.Mapping(ctx, kinds.Pod, "v1")
-	if err == nil {
-		_, err = cv.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
-	}
+	err := cv.tryPod(ctx, c, c.After)
 	text := ""
 	if err != nil {
 		text = apierror.Message(err)
@@ -79,7 +76,7 @@ func (cv *clusterView) checkAdmission(ctx context.Context, c *view.Change) []fin
 	case isStale:
 		return []finding{cannotJudge(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
 	case judge != "", apierrors.IsInvalid(err):
-		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
+		return []finding{cv.describeRefusal(ctx, c, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
 	case lacksAccount(text) && cv.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
@@ -90,6 +87,23 @@ func (cv *clusterView) checkAdmission(ctx context.Context, c *view.Change) []fin
 		return []finding{notChecked(c.Ref, refusedPods, err)}
 	}
 	return []finding{cannotJudge(c.Ref, refusedPods, err)}
+}
+
+// describeRefusal only returns a note if admission may refuse every trial, and a stuck rollout would harm no Pod.
+func (cv *clusterView) describeRefusal(ctx context.Context, c *view.Change, reason string) finding {
+	_, unavailable := readRollout(c)
+	keepsAllPods := c.RestartsPods() && unavailable == 0 && c.CountPodsBefore() > 0 && c.CountPodsAfter() >= c.CountPodsBefore()
+	if !keepsAllPods {
+		return cannotStart(c.Ref, reason)
+	}
+	liveErr := cv.tryPod(ctx, c, c.Before)
+	if liveErr == nil {
+		return cannotStart(c.Ref, reason)
+	}
+	if judge, _ := cv.findJudge(c, apierror.Message(liveErr)); judge == "" {
+		return cannotStart(c.Ref, reason)
+	}
+	return inform(c.Ref, "keeps its old Pods if the new ones can't start. Admission refuses a trial of both: %s", reason)
 }
 
 // findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
@@ -124,51 +138,6 @@ func (cv *clusterView) findJudge(c *view.Change, answer string) (judge string, i
 func isPolicy(ref object.Ref) bool {
 	return ref.Group == "admissionregistration.k8s.io" || strings.HasSuffix(ref.Group, "kyverno.io") ||
 		strings.HasSuffix(ref.Group, "gatekeeper.sh") || strings.HasSuffix(ref.Group, "kubewarden.io")
-}
-
-// maxProbePrefix leaves room for a suffix in the 63 bytes of a host name.
-const maxProbePrefix = 48
-
-// newProbe returns a Pod as the controller of a workload would create it. It has an owner, since
-// policies often refuse bare Pods.
-func newProbe(c *view.Change) map[string]any {
-	template := kinds.Template(c.Ref, c.After)
-	meta := fields.Copy(fields.MapAt(template, "metadata"))
-	spec := fields.Copy(fields.MapAt(template, "spec"))
-	owner := map[string]any{
-		"apiVersion": c.Key.APIVersion(),
-		"kind":       c.Ref.Kind,
-		"name":       c.Ref.Name,
-		"uid":        string(c.UID),
-		"controller": true,
-	}
-	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
-	if !child.Empty() {
-		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
-	}
-	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
-	meta["namespace"] = c.Ref.Namespace
-	meta["ownerReferences"] = []any{owner}
-	var volumes []any
-	fromTemplates := map[string]bool{}
-	for _, s := range listStorage(c.Ref, c.After) {
-		if s.template != nil && s.claims != nil {
-			fromTemplates[s.name] = true
-			volumes = append(volumes, map[string]any{
-				"name":                  s.name,
-				"persistentVolumeClaim": map[string]any{"claimName": s.claims[0]},
-			})
-		}
-	}
-	for _, volume := range fields.MapsAt(spec, "volumes") {
-		if !fromTemplates[fields.TextAt(volume, "name")] {
-			volumes = append(volumes, volume)
-		}
-	}
-	if volumes != nil {
-		spec["volumes"] = volumes
-	}
-	return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
 }
 
 func lacksAccount(refusal string) bool {

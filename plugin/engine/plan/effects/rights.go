@@ -12,10 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -268,17 +270,27 @@ func (r *rightsCheck) isNewlyInstalled(subject object.Ref, applied sets.Set[stri
 	return creation != nil && creation.Before == nil && !applied.Has(creation.Manifest)
 }
 
-// listAppliedManifests returns the manifests that were installed before the plan.
+// listAppliedManifests returns the manifests that are installed before the plan. The data that a destroy has left doesn't count.
 func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
+	destroyed := sets.New[string]()
+	for _, m := range r.plan.Manifests {
+		if m.Record != nil && m.Record.LastRun.Operation == state.OperationDestroy {
+			destroyed.Insert(m.Name)
+		}
+	}
+	isRemnant := func(manifest string, ref object.Ref) bool { return destroyed.Has(manifest) && prune.IsProtected(ref) }
 	applied := sets.New[string]()
 	for _, o := range slices.Concat(r.plan.Objects, r.plan.Omitted) {
 		kind := o.Ref.GroupKind()
-		if (o.Live != nil || o.Past.Missing) && kind != kinds.Namespace && kind != kinds.CustomResourceDefinition {
+		outlives := kind == kinds.Namespace || kind == kinds.CustomResourceDefinition || plan.IsKeptFor(o.Live, o.Manifest)
+		if (o.Live != nil || o.Past.Missing) && !outlives && !isRemnant(o.Manifest, o.Ref) {
 			applied.Insert(o.Manifest)
 		}
 	}
 	for _, l := range r.plan.Leftover {
-		applied.Insert(l.Manifest)
+		if !isRemnant(l.Manifest, l.Ref()) {
+			applied.Insert(l.Manifest)
+		}
 	}
 	return applied
 }

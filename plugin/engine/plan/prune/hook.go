@@ -28,5 +28,5 @@ func (f Hook) Keep(c Candidate) *Kept {
 	if !isHook {
 		return nil
 	}
-	return Forget("is now a hook of its chart: it is kept and dropped from the record")
+	return Forget("is now a hook of its chart: it is dropped from the record, and its delete policy decides")
 }

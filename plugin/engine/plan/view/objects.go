@@ -66,6 +66,16 @@ func (v *View) FindMetadata(ctx context.Context, ref object.Ref) (map[string]any
 	return v.find(ctx, key, ref)
 }
 
+// MayExistAnywhere reports whether any namespace has an object of this kind and name, or can't be read.
+func (v *View) MayExistAnywhere(ctx context.Context, ref object.Ref) bool {
+	if v.live == nil {
+		return false
+	}
+	ref.Namespace = ""
+	found, isListed, err := v.live.ListNamed(ctx, ref, true)
+	return len(found) > 0 || !isListed || err != nil
+}
+
 // FindBefore is FindLive without a request for an object of the plan.
 func (v *View) FindBefore(ctx context.Context, ref object.Ref) (map[string]any, error) {
 	body := v.FindKnown(ref)

@@ -30,9 +30,18 @@ var ErrUnavailable = errors.New("the request for the release has failed")
 // Read reads a release. If no revision was ever deployed completely, it is the newest one that
 // failed.
 func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
-	release, err := readFrom(ctx, c, "Secret", key)
+	return readOwnedBy(ctx, c, helm.Owner, key)
+}
+
+// ReadUnlisted is Read for a release after Unlist.
+func ReadUnlisted(ctx context.Context, c Reader, key helm.Key) (Release, error) {
+	return readOwnedBy(ctx, c, formerOwner, key)
+}
+
+func readOwnedBy(ctx context.Context, c Reader, owner string, key helm.Key) (Release, error) {
+	release, err := readFrom(ctx, c, "Secret", owner, key)
 	if len(release.Objects) == 0 {
-		other, readErr := readFrom(ctx, c, "ConfigMap", key)
+		other, readErr := readFrom(ctx, c, "ConfigMap", owner, key)
 		if readErr == nil && len(other.Objects) > 0 {
 			return other, nil // HELM_DRIVER=configmap
 		}
@@ -43,13 +52,13 @@ func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
 	return release, err
 }
 
-func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release, error) {
+func readFrom(ctx context.Context, c Reader, kind, owner string, key helm.Key) (Release, error) {
 	m, err := c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
 	if err != nil {
 		return Release{}, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	for _, status := range []string{"deployed", "failed"} {
-		selector := labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: key.Name, helm.StatusLabel: status}
+		selector := labels.Set{helm.OwnerLabel: owner, helm.NameLabel: key.Name, helm.StatusLabel: status}
 		list, err := c.List(ctx, m, cluster.ListOptions{
 			Namespace:     key.Namespace,
 			LabelSelector: selector.String(),

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
@@ -32,6 +33,9 @@ const (
 type generators struct {
 	sample Sample
 	called []string
+	// texts is Result.RandomTexts, and pins replaces some of them by their positions.
+	texts []string
+	pins  map[int]string
 }
 
 var sprigFuncs = sync.OnceValue(sprig.GenericFuncMap)
@@ -59,7 +63,13 @@ func (g *generators) recordCalls(name string, f reflect.Value) any {
 		if f.Type().IsVariadic() {
 			return f.CallSlice(args)
 		}
-		return f.Call(args)
+		results := f.Call(args)
+		if MakesRandomText(name) && results[0].Kind() == reflect.String {
+			text := cmp.Or(g.pins[len(g.texts)], results[0].String())
+			g.texts = append(g.texts, text)
+			results[0] = reflect.ValueOf(text)
+		}
+		return results
 	}).Interface()
 }
 

@@ -33,3 +33,19 @@ func (s Sample) textConstants() map[string]any {
 	funcs["htpasswd"] = func(string, string) string { return "user:" + FirstSample.hash() }
 	return funcs
 }
+
+// Pins are fixed results for calls that make random text.
+type Pins struct {
+	// Release is that of the rendering whose calls were counted. Another mode may make other calls.
+	Release Release
+	// Texts are by their positions in Result.RandomTexts.
+	Texts map[int]string
+}
+
+// selectFor returns nil for the samples whose hashes a record stores. These must not depend on live values.
+func (p Pins) selectFor(r Request) map[int]string {
+	if p.Release != r.Release || r.Sample == FirstSample || r.Sample == SecondSample {
+		return nil
+	}
+	return p.Texts
+}

@@ -40,7 +40,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, err
 	}
 	files := prepared.files() // before addRoots adds a template
-	generating := &generators{sample: r.Sample}
+	generating := &generators{sample: r.Sample, pins: r.Pins.selectFor(r)}
 	funcs := generating.funcs()
 	maps.Copy(funcs, ReplacedFunctions())
 	funcs[guardFunc] = guardText
@@ -68,6 +68,8 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		Values:     seen,
 		Notes:      texts[prepared.chart.Name()+"/templates/"+notesFile],
 		Generators: generating.called,
+
+		RandomTexts: generating.texts,
 	}
 	if err := result.read(texts, r.StrictKeys, c.newKeyTest(seen)); err != nil {
 		return nil, err

@@ -33,6 +33,8 @@ type Request struct {
 	StrictKeys bool
 	// Sample replaces random values and the time with constants. Never apply such a result.
 	Sample Sample
+	// Pins replaces the results of single calls of random functions.
+	Pins Pins
 	// LongNames accepts release names with dots and with more than 53 characters, which
 	// is Helm's limit.
 	LongNames bool

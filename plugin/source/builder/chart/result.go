@@ -20,4 +20,6 @@ type Result struct {
 	Notes string
 	// Generators are the functions with random or time-dependent results that the templates called.
 	Generators []string
+	// RandomTexts are the results of the calls that make random text, in their order.
+	RandomTexts []string
 }

@@ -1,0 +1,88 @@
+package effects
+
+import (
+	"context"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// tryPod sends a Pod for one version of a workload as a dry run.
+func (cv *clusterView) tryPod(ctx context.Context, c *view.Change, workload map[string]any) error {
+	m, err := cv.cluster.Mapping(ctx, kinds.Pod, "v1")
+	if err != nil {
+		return err
+	}
+	_, err = cv.cluster.Create(ctx, m, newProbe(c, workload, cv.findPodOwner(ctx, c)), cluster.WriteOptions{DryRun: true})
+	return err
+}
+
+// findPodOwner returns the owner reference for a trial. Policies often refuse bare Pods, and some webhooks read the owner.
+// So it names a live ReplicaSet or Job if it finds one.
+func (cv *clusterView) findPodOwner(ctx context.Context, c *view.Change) map[string]any {
+	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
+	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
+	if child.Empty() {
+		return owner
+	}
+	owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
+	optional := cv.Fork() // the trial also works without these lists
+	if c.CountPodsBefore() > 0 {
+		running, _ := optional.ListPods(ctx, c.Ref.Namespace, view.Active)
+		for _, pod := range running {
+			if live := metav1.GetControllerOf(pod); pod.Owner == c.Ref && live != nil {
+				owner["name"] = live.Name
+				owner["uid"] = string(live.UID)
+				return owner
+			}
+		}
+	}
+	children, _ := optional.ListBefore(ctx, child.GroupKind(), c.Ref.Namespace)
+	for _, ref := range sortRefs(children) {
+		live := &unstructured.Unstructured{Object: children[ref]}
+		if parent := metav1.GetControllerOf(live); parent != nil && parent.UID == c.UID {
+			owner["name"] = ref.Name
+			owner["uid"] = string(live.GetUID())
+		}
+	}
+	return owner
+}
+
+// maxProbePrefix leaves room for a suffix in the 63 bytes of a host name.
+const maxProbePrefix = 48
+
+// newProbe returns a Pod as the controller of a workload would create it.
+func newProbe(c *view.Change, workload, owner map[string]any) map[string]any {
+	template := kinds.Template(c.Ref, workload)
+	meta := fields.Copy(fields.MapAt(template, "metadata"))
+	spec := fields.Copy(fields.MapAt(template, "spec"))
+	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
+	meta["namespace"] = c.Ref.Namespace
+	meta["ownerReferences"] = []any{owner}
+	var volumes []any
+	fromTemplates := map[string]bool{}
+	for _, s := range listStorage(c.Ref, workload) {
+		if s.template != nil && s.claims != nil {
+			fromTemplates[s.name] = true
+			volumes = append(volumes, map[string]any{
+				"name":                  s.name,
+				"persistentVolumeClaim": map[string]any{"claimName": s.claims[0]},
+			})
+		}
+	}
+	for _, volume := range fields.MapsAt(spec, "volumes") {
+		if !fromTemplates[fields.TextAt(volume, "name")] {
+			volumes = append(volumes, volume)
+		}
+	}
+	if volumes != nil {
+		spec["volumes"] = volumes
+	}
+	return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
+}
