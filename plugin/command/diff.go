@@ -252,15 +252,14 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 }
 
 // verdict returns an error with the exit code. An object that couldn't be compared is
-// an error, not a difference. Secrets that the user may not read are ignored, with a
-// note.
+// an error, not a difference. The exception is a Secret that the user may not read.
 func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	if failed := r.Failed(); o.save != "" && len(failed) > 0 {
 		return cli.Exit(cli.ExitDiffFailed, errors.Join(append(failed, errors.New("the plan is not saved"))...))
 	}
 	r, unread := r.Compared()
 	if unread > 0 {
-		env.Note("note: Secrets that could not be read and were not compared: %d", unread)
+		env.Note("note: Secrets that could not be read and were not compared: %d. Each counts as a difference, unless its record proves it unchanged", unread)
 	}
 	n := len(r.Failed())
 	if n > 0 && o.view.ShowsReasons(env) {

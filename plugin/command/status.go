@@ -185,7 +185,7 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, [
 	set.Drift = o.isOverview(env) || o.showsVersions()
 	found, err := set.Status(ctx)
 	if err == nil {
-		err = options.RequireNamed(ctx, set)
+		err = set.RequireNamed(ctx)
 	}
 	if err == nil && o.showsVersions() {
 		err = set.AddRestoredCommits(ctx, found)

@@ -111,6 +111,9 @@ func (w Warning) String() string {
 	return text
 }
 
+// MaxCount limits the objects of a run, and the documents of a file. A run needs about 14 KiB for a small object.
+const MaxCount = 50_000
+
 // Set is the content of one input, in its original order.
 type Set struct {
 	Objects  []Object

@@ -91,6 +91,12 @@ func (s *Store) awaitHolder(
 	ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool,
 ) error {
 	held := s.describeLock(ctx, l.address, u)
+	if l.isForFirstRecord && held.isOfNeighbour() {
+		// After an error, the run waits for the lock as usual.
+		if _, err := s.Client.Get(ctx, configMaps(), s.RecordNamespace.String(), StateName(l.manifest)); err == nil {
+			return &NameTakenError{Manifest: l.address.Manifest}
+		}
+	}
 	hasOtherHolder := watched.asked != nil && watched.asked.holder != watched.session
 	if !watched.reported || hasOtherHolder { // consent only covers the run that was reported
 		watched.reported = true

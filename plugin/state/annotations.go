@@ -25,6 +25,8 @@ const (
 	AnnotationInstallation = "tazuna.pepabo.com/installation"
 	// AnnotationSource has a hash of the paths or the chart that were last applied.
 	AnnotationSource = "tazuna.pepabo.com/source"
+	// AnnotationRepository has a hash of the git repository that was last applied. It is optional in format 5.
+	AnnotationRepository = "tazuna.pepabo.com/repository"
 	// AnnotationCreatedNamespaces has a list of CreatedNamespace as JSON.
 	AnnotationCreatedNamespaces = "tazuna.pepabo.com/created-namespaces"
 	// AnnotationChartDefinitions has the names of the CRDs that came from crds/ of a chart, separated by commas.
@@ -145,10 +147,11 @@ type Origin struct {
 // is ResultDone after a final save, and ResultFailed otherwise.
 type RunInfo struct {
 	DefaultNamespace, FieldManager string
-	// NamespaceOrigin and Source replace the recorded ones, unless they are empty. So does IsInstallation, unless it is nil.
-	NamespaceOrigin NamespaceOrigin
-	Source          string
-	IsInstallation  *bool
+	// NamespaceOrigin, Source and Repository replace the recorded ones, unless they are empty. So does IsInstallation,
+	// unless it is nil.
+	NamespaceOrigin    NamespaceOrigin
+	Source, Repository string
+	IsInstallation     *bool
 	// IgnoredNamespace is the value of -n, if no object of the manifest uses it.
 	IgnoredNamespace string
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.

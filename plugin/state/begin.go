@@ -42,6 +42,7 @@ func (s *Store) BeginRun(ctx context.Context, planned []PlannedRecord, operation
 		if err != nil {
 			return nil, err
 		}
+		all[i].isForFirstRecord = !p.Record.Exists && p.Record.Qualifier != "" && len(p.Record.Neighbours()) == 0
 		names[i] = all[i].manifest
 		if i >= maxRenewedLeases {
 			all[i].leader = all[0]

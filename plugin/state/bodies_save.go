@@ -96,9 +96,11 @@ func (s *Session) writePart(
 	ctx context.Context, i, count int, packed []byte, renderings []storedRendering,
 ) (*unstructured.Unstructured, error) {
 	live := s.parts[i].live
-	for range 3 {
+	const attempts = 3
+	for attempt := 1; attempt <= attempts; attempt++ {
 		u, err := s.sendPart(ctx, live, s.renderPart(i, count, packed, renderings, live))
 		switch {
+		case apierrors.IsInternalError(err) && attempt < attempts: // if it was written, the next attempt has a conflict
 		case apierrors.IsNotFound(err):
 			live = nil
 		case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):

@@ -43,6 +43,7 @@
 //	tazuna.pepabo.com/environments         the environments that share the ConfigMap
 //	tazuna.pepabo.com/members              the objects of each of them
 //	tazuna.pepabo.com/source               a hash of the paths or the chart that were last applied
+//	tazuna.pepabo.com/repository           a hash of their git repository
 //	tazuna.pepabo.com/default-namespace    the default namespace of the last apply
 //	tazuna.pepabo.com/namespace-origin     where that namespace came from: flag, files or context
 //	tazuna.pepabo.com/field-manager        the field manager of the last apply

@@ -206,3 +206,10 @@ func (r *Record) reopen(g *group, at Address) *Record {
 	rec.ownName = r.ownName
 	return rec
 }
+
+// AsMissing returns a record with the same address and project that doesn't exist.
+func (r *Record) AsMissing() *Record {
+	rec := newEmptyGroup(r.Address()).open(r.Address())
+	rec.Project = r.Project
+	return rec
+}

@@ -37,6 +37,7 @@ type facts struct {
 	IsUnclear         bool               `json:"unclear,omitempty"`
 	IsInstallation    bool               `json:"installation,omitempty"`
 	Source            string             `json:"source,omitempty"`
+	Repository        string             `json:"repository,omitempty"`
 	CreatedNamespaces []CreatedNamespace `json:"createdNamespaces,omitempty"`
 	ChartDefinitions  []string           `json:"chartDefinitions,omitempty"`
 }
@@ -53,6 +54,7 @@ func (r *Record) facts() facts {
 		IsUnclear:         r.IsUnclear,
 		IsInstallation:    r.IsInstallation,
 		Source:            r.Source,
+		Repository:        r.Repository,
 		CreatedNamespaces: r.CreatedNamespaces,
 		ChartDefinitions:  r.ChartDefinitions,
 	}
@@ -67,6 +69,7 @@ func (r *Record) setFacts(f facts) {
 	r.DeleteHooks = f.DeleteHooks
 	r.IsInstallation = f.IsInstallation
 	r.Source = f.Source
+	r.Repository = f.Repository
 	r.NamespaceOrigin = f.NamespaceOrigin
 	r.CreatedNamespaces = f.CreatedNamespaces
 	r.ChartDefinitions = f.ChartDefinitions

@@ -71,6 +71,7 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 	}
 	f.IsInstallation = stored.IsInstallation
 	f.Source = stored.Source
+	f.Repository = stored.Repository
 	f.NamespaceOrigin = stored.NamespaceOrigin
 	f.CreatedNamespaces = stored.CreatedNamespaces
 	f.ChartDefinitions = stored.ChartDefinitions

@@ -39,6 +39,7 @@ func (s *Session) Inherit(old *Record) {
 		DeleteHooks:       from.DeleteHooks,
 		Renderings:        from.Renderings,
 		Source:            from.Source,
+		Repository:        from.Repository,
 		IsInstallation:    &from.IsInstallation,
 		CreatedNamespaces: from.CreatedNamespaces,
 		ChartDefinitions:  from.ChartDefinitions,

@@ -23,6 +23,8 @@ type lease struct {
 	// holder is for messages. session identifies the run: two containers may have the same user,
 	// host and pid.
 	holder, session string
+	// isForFirstRecord is set for a new record that has chosen the name of its manifest, since no other one had it.
+	isForFirstRecord bool
 	// leader is nil unless the Lease may be a follower.
 	leader *lease
 

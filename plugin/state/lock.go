@@ -58,6 +58,15 @@ func (l Lock) String() string {
 	return text
 }
 
+// NameTakenError is returned by BeginRun if another environment has stored its record under the name that a new record
+// has chosen. A new search gives that record a name and a lock of its own.
+type NameTakenError struct{ Manifest string }
+
+// Error names the manifest.
+func (e *NameTakenError) Error() string {
+	return fmt.Sprintf("another environment has just created the first record of manifest %q: run the command again", e.Manifest)
+}
+
 // LockedError is returned by Begin if another run holds the lock.
 type LockedError struct {
 	Lock Lock

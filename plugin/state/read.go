@@ -147,6 +147,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	}
 	rec.IsInstallation = first.annotation(AnnotationInstallation) == "true"
 	rec.Source = first.annotation(AnnotationSource)
+	rec.Repository = first.annotation(AnnotationRepository)
 	rec.DefaultNamespace = first.annotation(AnnotationDefaultNamespace)
 	rec.NamespaceOrigin = NamespaceOrigin(first.annotation(AnnotationNamespaceOrigin))
 	rec.FieldManager = first.annotation(AnnotationFieldManager)

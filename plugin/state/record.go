@@ -21,9 +21,9 @@ type Record struct {
 	// entries, which may belong to any environment.
 	Qualifier string
 	IsUnclear bool
-	// IsInstallation and Source are the values of AnnotationInstallation and AnnotationSource.
-	IsInstallation bool
-	Source         string
+	// IsInstallation, Source and Repository are the values of the annotations with these names.
+	IsInstallation     bool
+	Source, Repository string
 	// Siblings are the records of the manifest's other environments. Only Find sets them.
 	Siblings []Address
 	// OldCopy is set while a rename or a migration hasn't deleted the record that this one replaces.

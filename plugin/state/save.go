@@ -41,6 +41,21 @@ func (s *Session) Save(ctx context.Context, isFinal bool, m Metadata) error {
 	return nil
 }
 
+// SaveProgress writes the changes since the last save, for the case that the run is killed. The record still shows the
+// run as running.
+func (s *Session) SaveProgress(ctx context.Context) error {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	if err := s.ensureLock(ctx); err != nil {
+		return err
+	}
+	s.saveBodies(ctx, false)
+	s.mu.Lock()
+	s.isMarkedRunning = true
+	s.mu.Unlock()
+	return s.saveConfigMaps(ctx, ResultRunning)
+}
+
 // Pending reports whether Save would write anything.
 func (s *Session) Pending(isFinal bool) bool {
 	s.mu.Lock()

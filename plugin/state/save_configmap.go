@@ -68,6 +68,7 @@ func (s *Session) annotateShard(annotations map[string]string, sh *shard, result
 func (s *Session) annotateFacts(annotations map[string]string, first *shard, result string) {
 	own := s.collectFacts(result)
 	setOrDelete(annotations, AnnotationSource, own.Source)
+	setOrDelete(annotations, AnnotationRepository, own.Repository)
 	setOrDelete(annotations, AnnotationDefaultNamespace, own.DefaultNamespace)
 	setOrDelete(annotations, AnnotationNamespaceOrigin, string(own.NamespaceOrigin))
 	setOrDelete(annotations, AnnotationFieldManager, own.FieldManager)
@@ -96,6 +97,7 @@ func (s *Session) collectFacts(result string) facts {
 	own.NamespaceOrigin = cmp.Or(s.info.NamespaceOrigin, own.NamespaceOrigin)
 	own.FieldManager = cmp.Or(s.info.FieldManager, own.FieldManager)
 	own.Source = cmp.Or(s.info.Source, own.Source)
+	own.Repository = cmp.Or(s.info.Repository, own.Repository)
 	if s.info.IsInstallation != nil {
 		own.IsInstallation = *s.info.IsInstallation
 	}

@@ -11,7 +11,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -109,7 +111,9 @@ func (loader *Loader) FinishOffline(
 	if err := errors.Join(disputes...); err != nil {
 		return nil, err
 	}
-	for _, r := range results {
+	for i, r := range results {
+		// Only the cluster tells whether such a CRD is needed, and "helmfile template" leaves it out too.
+		results[i].Objects = slice.Reject(r.Objects, func(o object.Object) bool { return o.IfMissing && kinds.IsDefinition(o.Ref()) })
 		for _, w := range r.Warnings {
 			loader.report(plan.NewInputFinding(w))
 		}

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -25,6 +26,15 @@ func (r *Set) CheckNamed(ctx context.Context) []error {
 		}
 	}
 	return missing
+}
+
+// RequireNamed returns an error if the user has named a manifest or release without a record. Call it after the records
+// were read.
+func (r *Set) RequireNamed(ctx context.Context) error {
+	if !r.hasNames {
+		return nil
+	}
+	return errors.Join(r.CheckNamed(ctx)...)
 }
 
 // IsEmpty reports whether no selected record exists. Call it after the records were read.

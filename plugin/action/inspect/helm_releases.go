@@ -27,6 +27,7 @@ func FindInHelm(ctx context.Context, loader *input.Loader, names []string, scope
 	}
 	r.scope = scope
 	r.isOfHelm = true
+	r.hasNames = len(names) > 0
 	if !scope.IgnoresNamespace {
 		r.namespace = loader.TypedNamespace
 	}

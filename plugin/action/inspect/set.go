@@ -48,6 +48,8 @@ type Set struct {
 	// isOfHelm is set by FindInHelm. gaps has its releases that are missing or can't be read.
 	isOfHelm bool
 	gaps     []error
+	// hasNames is set if the user has named the manifests or releases.
+	hasNames bool
 	// environment is the value of -e. namespace is that of -n, unless the scope ignores it.
 	environment, namespace string
 	// unrecorded has the addresses at which Read has found no record.
@@ -163,6 +165,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 	r := &Set{
 		Lookup:       k,
 		Rules:        defaults.With(l.File.Tazuna.Spec.Rules),
+		hasNames:     len(l.Source.Manifests) > 0,
 		environment:  l.Source.Environment,
 		environments: map[string][]string{},
 		targets:      map[state.Address]targeting.Target{},
@@ -273,6 +276,9 @@ func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, e
 	rec, err := read(ctx, at)
 	if err != nil {
 		return nil, err
+	}
+	if !rec.Exists && r.IsOfOtherProject(rec.Header()) && !r.unrecorded.Has(at) {
+		r.Loader.Warn("the record of manifest %s belongs to project %s, so project %s has none", at, rec.Project, r.Loaded.Project())
 	}
 	r.lastRead[at] = rec
 	r.SuggestMigration(ctx, rec)

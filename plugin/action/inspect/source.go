@@ -57,11 +57,19 @@ type ownRecords struct {
 }
 
 func (s *ownRecords) Read(ctx context.Context, at state.Address) (*state.Record, error) {
-	return s.ReaderAt(at.RecordNamespace).Read(ctx, at)
+	return s.keepOwn(s.ReaderAt(at.RecordNamespace).Read(ctx, at))
 }
 
 func (s *ownRecords) ReadAgain(ctx context.Context, at state.Address) (*state.Record, error) {
-	return s.Store.At(at.RecordNamespace).Read(ctx, at)
+	return s.keepOwn(s.Store.At(at.RecordNamespace).Read(ctx, at))
+}
+
+// keepOwn treats the record of another project as missing.
+func (s *ownRecords) keepOwn(rec *state.Record, err error) (*state.Record, error) {
+	if err == nil && s.Loaded.Project() != "" && s.IsOfOtherProject(rec.Header()) {
+		return rec.AsMissing(), nil
+	}
+	return rec, err
 }
 
 func (s *ownRecords) ReadHistory(ctx context.Context, at state.Address) (*history.History, error) {

@@ -17,6 +17,7 @@ import (
 func (p *ReleasePlan) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
 	f := p.files
 	findCommit := sync.OnceValue(func() journal.Commit { return f.conn.findCommit(ctx, f.results, remarks) })
+	findRepository := f.newRepositoryFinder(ctx)
 	dependencies := f.conn.loaded.File.Dependencies()
 	return func(m plan.Manifest) journal.Intent {
 		charts := f.releases()
@@ -31,6 +32,7 @@ func (p *ReleasePlan) newDescriber(ctx context.Context, planDigest string, remar
 		typed := f.conn.targets[m.Name].TypedNamespace
 		it.Record.IgnoredNamespace = preflight.FindIgnoredNamespace(typed, f.set.findInput(m.Name).Objects)
 		it.Record.Source = f.conn.loaded.IdentifySource(m.Name)
+		it.Record.Repository = findRepository()
 		it.Record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
 		it.Revision.FilesDigest = digestFiles(p.Plan, m.Name)
 		it.Revision.Overrides = f.describeOverrides(m.Name)

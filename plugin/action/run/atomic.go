@@ -235,6 +235,7 @@ func restoreRunInfo(applied journal.Intent, before *state.Record, result string)
 		info.DefaultNamespace = before.DefaultNamespace
 		info.FieldManager = before.FieldManager
 		info.Source = before.Source
+		info.Repository = before.Repository
 		info.NamespaceOrigin = before.NamespaceOrigin
 	}
 	return info

@@ -113,14 +113,15 @@ func (f *builtFiles) explainsImage(manifest, name string) bool {
 	})
 }
 
-func (f *builtFiles) describeNamespaces(p *plan.Plan, allowsMove bool) preflight.Namespaces {
+func (f *builtFiles) describeNamespaces(ctx context.Context, p *plan.Plan, allowsMove bool) preflight.Namespaces {
 	n := preflight.Namespaces{
-		Plan:          p,
-		Inputs:        f.set.manifests,
-		Targets:       f.conn.targets,
-		Sources:       map[string]string{},
-		HasPlainFiles: map[string]bool{},
-		AllowsMove:    allowsMove,
+		Plan:           p,
+		Inputs:         f.set.manifests,
+		Targets:        f.conn.targets,
+		Sources:        map[string]string{},
+		FindRepository: f.newRepositoryFinder(ctx),
+		HasPlainFiles:  map[string]bool{},
+		AllowsMove:     allowsMove,
 	}
 	for _, in := range n.Inputs {
 		declared, _ := f.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -81,7 +82,7 @@ func renderDeletionHooks(ctx context.Context, set *manifestSet) (deletionHooks, 
 		in := set.findInput(r.Manifest)
 		in.ChartDefinitions = releases.ListChartDefinitions(*in, r.Releases)
 		for _, o := range r.Objects {
-			if o.IfMissing {
+			if o.IfMissing && !kinds.IsDefinition(o.Ref()) {
 				in.Implicit = append(in.Implicit, o.Ref())
 			}
 		}

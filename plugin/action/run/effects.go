@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"k8s.io/klog/v2"
 
@@ -26,9 +27,9 @@ func (compared *objectPlan) newFinder() effects.Finder {
 
 // newPreviewTest returns effects.Finder.IsPreviewSet. If the records can't be listed, no ApplySet is that of a preview.
 func (conn *connection) newPreviewTest() func(context.Context, string) bool {
-	reader := conn.store.NewReader()
+	newReader := sync.OnceValue(conn.store.NewReader)
 	return func(ctx context.Context, id string) bool {
-		headers, err := reader.List(ctx)
+		headers, err := newReader().List(ctx)
 		if err != nil {
 			klog.V(2).InfoS("the previews are unknown", "error", err)
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// withoutExisting returns the results without IfMissing objects that others have created.
-// Objects in the record of the manifest stay, and so do those that have outlived an earlier installation.
+// withoutExisting returns the results without the IfMissing objects that exist. Namespaces in the record of the
+// manifest stay, and so do those that have outlived an earlier installation.
 func withoutExisting(
 	ctx context.Context, client *cluster.Client, results []builder.Result, records map[string]*state.Record,
 ) ([]builder.Result, error) {
@@ -27,8 +27,12 @@ func withoutExisting(
 		r := &results[i]
 		var kept []object.Object
 		for _, o := range r.Objects {
-			if o.IfMissing && !isRecorded(records[r.Manifest], o.Ref()) {
-				isTaken, err := isOfOthers(ctx, client, o, records[r.Manifest])
+			rec := records[r.Manifest]
+			if kinds.IsDefinition(o.Ref()) { // even the manifest that has created it doesn't update it
+				rec = nil
+			}
+			if o.IfMissing && !isRecorded(rec, o.Ref()) {
+				isTaken, err := isOfOthers(ctx, client, o, rec)
 				if err != nil {
 					return nil, err
 				}
@@ -70,7 +74,7 @@ func listNamespacesToRecord(in planner.Input, prunes bool) []state.CreatedNamesp
 	all := []state.CreatedNamespace{}
 	inFiles := sets.New[object.Ref]()
 	for _, o := range in.Objects {
-		if o.IfMissing {
+		if o.IfMissing && !kinds.IsDefinition(o.Ref()) {
 			all = append(all, state.CreatedNamespace{Name: o.Name()})
 		}
 		if o.Ref().Kind == kinds.Namespace.Kind {

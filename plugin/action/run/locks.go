@@ -100,6 +100,9 @@ func (w *writer) lockRecords(ctx context.Context, conn *connection, manifests ..
 		planned = append(planned, state.PlannedRecord{Record: m.Record, Labels: conn.findOwnLabels(m.Record)})
 	}
 	sessions, err := conn.store.BeginRun(ctx, planned, w.options.Operation)
+	if taken, isTaken := errors.AsType[*state.NameTakenError](err); isTaken {
+		return &records.ChangedError{Manifest: taken.Manifest, IsExpected: true}
+	}
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"k8s.io/klog/v2"
@@ -60,6 +61,11 @@ func (conn *connection) findCommit(ctx context.Context, results []builder.Result
 			err, cmp.Or(head.Hash, "none")))
 	}
 	return journal.Commit{Commit: head, HasChanges: hasChanges}
+}
+
+// newRepositoryFinder returns a function for state.Record.Repository. It asks git when it is first called.
+func (f *builtFiles) newRepositoryFinder(ctx context.Context) func() string {
+	return sync.OnceValue(func() string { return git.IdentifyRepository(ctx, listInputs(f.conn.loaded.File, f.results)) })
 }
 
 // listInputs returns the files and directories that the user has named, and then the files with

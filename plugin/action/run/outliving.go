@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// listOutliving returns the objects of a manifest that outlive its releases.
-func listOutliving(leftover []plan.Leftover, manifest string) (refs []object.Ref) {
+// ListOutliving returns the objects of a manifest that outlive its releases.
+func ListOutliving(leftover []plan.Leftover, manifest string) (refs []object.Ref) {
 	for _, l := range leftover {
 		if l.Outlives && l.Manifest == manifest {
 			refs = append(refs, l.Ref())
@@ -27,7 +27,7 @@ func (conn *connection) keepsPreview(manifest string, leftover []plan.Leftover) 
 	file := conn.loaded.File
 	mayBePreview := t.Qualifier != "" && !t.IsInstallation && (file.IsPreview(t.Qualifier) || !file.DescribesProject)
 	return mayBePreview &&
-		slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
+		slices.ContainsFunc(ListOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
 }
 
 // forgetOutliving empties a record that only has objects that outlive its releases. It reports whether the record
@@ -35,7 +35,7 @@ func (conn *connection) keepsPreview(manifest string, leftover []plan.Leftover) 
 func (conn *connection) forgetOutliving(
 	manifest string, session *state.Session, leftover []plan.Leftover,
 ) (hasNoOthers bool) {
-	outliving := listOutliving(leftover, manifest)
+	outliving := ListOutliving(leftover, manifest)
 	entries := session.Entries()
 	if slices.ContainsFunc(entries, func(e state.Entry) bool { return !slices.Contains(outliving, e.Key.Ref()) }) {
 		return false
@@ -51,7 +51,7 @@ func (conn *connection) forgetOutliving(
 // noteOutliving names the objects that stay after their releases have ended.
 func (compared *objectPlan) noteOutliving(leftover []plan.Leftover, remarks *plan.Findings) {
 	for _, m := range compared.Plan.Manifests {
-		refs := listOutliving(leftover, m.Name)
+		refs := ListOutliving(leftover, m.Name)
 		if len(refs) == 0 {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/klog/v2"
 
@@ -29,8 +30,8 @@ type ReleasePlan struct {
 	files    *builtFiles
 	// takeovers are the releases that an apply takes over from Helm.
 	takeovers []releases.Takeover
-	// moves keep an apply from writing into another namespace than the user expects.
-	moves plan.Obstacles
+	// wrongTargets keep an apply from using another namespace or context than the user expects.
+	wrongTargets plan.Obstacles
 	// options has the source and the policy, as the user has given them.
 	options Options
 }
@@ -92,8 +93,8 @@ func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) 
 	charts.NoteKeptRevisions(ctx, p.Plan)
 
 	// Look for mistakes of the user.
-	namespaces := f.describeNamespaces(p.Plan, settings.ChangeNamespace)
-	p.moves = namespaces.FindObstacles()
+	namespaces := f.describeNamespaces(ctx, p.Plan, settings.ChangeNamespace)
+	p.wrongTargets = slices.Concat(namespaces.FindObstacles(), charts.FindOtherContexts())
 	f.warnAboutMistakes(ctx, p.Plan, namespaces)
 	compared.completePlan()
 	return p, ctx.Err()
@@ -120,7 +121,7 @@ func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
 // explainNoPruning returns why a run with --prune must delete nothing. It is zero if the run may delete.
 func (f *builtFiles) explainNoPruning(changesNamespace bool) planner.Unpruned {
 	hasEmptyFile := f.hasEmptyFile()
-	lacksRelease := f.releases().WarnAboutOtherContexts()
+	lacksRelease := len(f.releases().FindOtherContexts()) > 0
 	if hasEmptyFile {
 		return planner.Unpruned{Reason: "not pruned, because a file is empty", HasEmptyFile: true}
 	}

@@ -38,7 +38,7 @@ func (p *ReleasePlan) describeFacts(ctx context.Context, command obstacle.Comman
 	if p.compared.conn.loaded.File.IsBuiltIn { // packages install has no other one
 		flags = slice.Filter(flags, func(flag plan.Remedy) bool { return flag == plan.ForceConflicts })
 	}
-	return obstacle.Facts{Command: command, Known: slices.Concat(p.compared.findFreezes(ctx), p.moves), Flags: flags}
+	return obstacle.Facts{Command: command, Known: slices.Concat(p.compared.findFreezes(ctx), p.wrongTargets), Flags: flags}
 }
 
 // foresee adds the obstacles that the advised flags cause, such as the downtime of --recreate. It plans the files

@@ -191,7 +191,7 @@ func (f *builtFiles) checkRecords(ctx context.Context) error {
 	current, _ := f.conn.client.Namespace()
 	for _, name := range slices.Sorted(maps.Keys(f.set.records)) {
 		rec := f.set.records[name]
-		if err := f.conn.lookup.CheckProject(ctx, rec); err != nil {
+		if err := f.conn.lookup.CheckProject(ctx, rec, f.listObjects(name)...); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
@@ -264,6 +264,15 @@ func (f *builtFiles) build(ctx context.Context) error {
 		return err
 	}
 	return preflight.RefuseReserved(f.conn.store.RecordNamespace, f.results)
+}
+
+// listObjects returns the built objects of a manifest.
+func (f *builtFiles) listObjects(manifest string) []object.Object {
+	i := slices.IndexFunc(f.results, func(r builder.Result) bool { return r.Manifest == manifest })
+	if i < 0 {
+		return nil
+	}
+	return f.results[i].Objects
 }
 
 // listTexts returns the texts that the selected manifests have for the user.

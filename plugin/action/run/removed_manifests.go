@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -59,21 +62,26 @@ func (f *builtFiles) findRemovedManifests(ctx context.Context) {
 
 // findHeir compares a record with the built manifests.
 func findHeir(rec *state.Record, results []builder.Result) removedManifest {
-	own := map[object.Ref]bool{}
+	own := sets.New[object.Ref]()
 	for _, e := range rec.Entries {
-		own[e.Key.Ref()] = true
+		own.Insert(e.Key.Ref())
 	}
+	recorded := planner.Input{Record: rec, Implicit: findCreatedNamespaces(rec), ChartDefinitions: rec.ChartDefinitions}
+	outliving := recorded.ListOutliving() // a manifest may only build them while they are missing
 	m := removedManifest{record: rec, objects: len(own)}
 	for _, r := range results {
-		built := 0
+		built := sets.New[object.Ref]()
 		for _, o := range r.Objects {
-			if _, ok := rec.Find(o.Ref()); ok {
-				built++
+			if e, ok := rec.Find(o.Ref()); ok {
+				built.Insert(e.Key.Ref())
 			}
 		}
-		if built > m.inherited {
+		if len(built) > 0 && built.Union(outliving).IsSuperset(own) {
+			built = own
+		}
+		if len(built) > m.inherited {
 			m.heir = r.Manifest
-			m.inherited = built
+			m.inherited = len(built)
 		}
 	}
 	return m

@@ -2,7 +2,6 @@ package options
 
 import (
 	"context"
-	"errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -15,14 +14,6 @@ type Coverage struct {
 	LeftOut int
 	// HasGap is set if the result lacks a named manifest, or has no record at all. A check then doesn't pass.
 	HasGap bool
-}
-
-// RequireNamed returns an error if the user has named a manifest without a record. Call it after the records were read.
-func RequireNamed(ctx context.Context, set *inspect.Set) error {
-	if len(set.Loaded.Source.Manifests) == 0 {
-		return nil
-	}
-	return errors.Join(set.CheckNamed(ctx)...)
 }
 
 // ReportCoverage explains what a result with a number of records lacks.

@@ -61,7 +61,8 @@ through it.
 
 The command runs "apply" with the records packages-crds and packages-controller. It
 shows the diff, asks, and waits until the controller is ready. Run it again to change
-the version or flags. Other omitted flags return to their defaults, with a warning.
+the version or flags. It also keeps the installed --rbac. Other omitted flags return to
+their defaults, with a warning.
 It writes only changed objects and prunes obsolete ones.
 "packages uninstall" removes the installation.
 
@@ -176,10 +177,8 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env, isGiven func(fla
 	if err := controller.RefuseDeckhouse(ctx, client); err != nil {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("packages install: %w", err))
 	}
-	if !isGiven("namespaces") {
-		if err := o.keepNamespaces(ctx, client); err != nil {
-			return err
-		}
+	if err := o.keepPermissions(ctx, client, isGiven); err != nil {
+		return err
 	}
 	if o.install.Protect {
 		if err := admission.CheckPolicies(ctx, client); err != nil {
@@ -244,7 +243,24 @@ func (o *installOptions) warn(
 // namespacesAdvice ends the errors about --namespaces.
 const namespacesAdvice = "use --namespaces=NAME,… with the namespaces of your applications, or --namespaces='*' for all"
 
-// keepNamespaces takes the namespaces from the installed controller. A default would widen its permissions.
+// keepPermissions takes the omitted --rbac and --namespaces from the installed controller. A default might widen its
+// permissions.
+func (o *installOptions) keepPermissions(ctx context.Context, client *cluster.Client, isGiven func(flag string) bool) error {
+	if !isGiven("rbac") {
+		rights, isInstalled, err := install.ReadRights(ctx, client, o.install.Namespace)
+		if err != nil {
+			return fmt.Errorf("read the roles of the installed controller: %w (use --rbac to skip this)", err)
+		}
+		if isInstalled {
+			o.install.Rights = rights
+		}
+	}
+	if isGiven("namespaces") {
+		return nil
+	}
+	return o.keepNamespaces(ctx, client)
+}
+
 func (o *installOptions) keepNamespaces(ctx context.Context, client *cluster.Client) error {
 	namespaces, isInstalled, err := install.ReadNamespaces(ctx, client, o.install.Namespace)
 	if err != nil {

@@ -44,7 +44,7 @@ To complete a source tree with images/NAME/Dockerfile and Go hooks, push each im
 REPOSITORY/PACKAGE and add its digest to images_digests.json. The key of images/my-server is
 myServer. Then compile the hooks:
 
-  CGO_ENABLED=0 GOOS=linux go build -C hooks/batch -o ../batchhooks
+  CGO_ENABLED=0 GOOS=linux GOARCH=amd64 go build -C hooks/batch -o ../batchhooks
 
 A local controller can run the result. Set the repo of a PackageRepository to
 oci:/ABSOLUTE/PATH/LAYOUT.`,

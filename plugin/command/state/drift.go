@@ -99,6 +99,9 @@ func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	result, compareErr := o.compare(ctx, set)
+	if err := set.RequireNamed(ctx); err != nil {
+		return errors.Join(compareErr, err)
+	}
 	noteOrphans(env, set.Orphans(ctx))
 	covered := options.ReportCoverage(ctx, env, set, len(result.Manifests))
 	result.LeftOut = covered.LeftOut

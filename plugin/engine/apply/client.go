@@ -53,6 +53,8 @@ type Session interface {
 	NoteFailedChanges()
 	// Pending reports whether Save would write anything.
 	Pending(final bool) bool
+	// SaveProgress writes the outcomes so far. The record still shows the run as running.
+	SaveProgress(ctx context.Context) error
 	// Save writes the record. final says that the manifest was applied completely.
 	Save(ctx context.Context, final bool, m state.Metadata) error
 }

@@ -496,6 +496,8 @@ func (*fakeSession) Failed() {}
 
 func (*fakeSession) NoteFailedChanges() {}
 
+func (*fakeSession) SaveProgress(context.Context) error { return nil }
+
 func (*fakeSession) Pending(bool) bool { return true }
 
 func (s *fakeSession) WriteAhead(_ context.Context, wanted []state.Key) error {

@@ -2,6 +2,9 @@ package apply
 
 import (
 	"cmp"
+	"time"
+
+	"k8s.io/klog/v2"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -26,7 +29,25 @@ func (r *run) noteJobEnd(n *node, report wait.Report) {
 	if n.entry != nil && n.jobEnd != "" && n.entry.JobEnd != n.jobEnd {
 		n.entry.JobEnd = n.jobEnd
 		r.setEntry(n, n.entry)
+		r.saveSoon(n.planned.Manifest)
 	}
+}
+
+// jobSaveDelay lets the Jobs that start together share one save.
+const jobSaveDelay = 500 * time.Millisecond
+
+// saveSoon saves a record during the run. After a kill, only the record would tell that a removed Job has run.
+func (r *run) saveSoon(manifest string) {
+	if r.dueSaves.Has(manifest) {
+		return
+	}
+	r.dueSaves.Insert(manifest)
+	r.loop.Schedule(jobSaveDelay, func() {
+		r.dueSaves.Delete(manifest)
+		if err := r.exec.Sessions[manifest].SaveProgress(r.work); err != nil {
+			klog.V(2).InfoS("only the last save records the Job", "manifest", manifest, "error", err)
+		}
+	})
 }
 
 // recordFinishedJob records a Job that has run before, although it doesn't exist.

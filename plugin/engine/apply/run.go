@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -70,7 +71,8 @@ type run struct {
 
 	// Shared with attempts and watches, and not changed while they run.
 	loop        *loop
-	work        context.Context // for reads: ends some time after the run was stopped
+	dueSaves    sets.Set[string] // the manifests of saveSoon
+	work        context.Context  // for reads: ends some time after the run was stopped
 	stopWork    context.CancelFunc
 	requests    context.Context // for writes: ends when the run is stopped
 	stopWrites  context.CancelCauseFunc
@@ -104,6 +106,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	}
 	r.start = r.clock.Now()
 	r.loop = newLoop(r.clock)
+	r.dueSaves = sets.New[string]()
 	r.others = &otherRecords{ask: e.Holders, clock: r.clock}
 	for _, m := range p.Manifests {
 		r.records[m.Name] = m.Record

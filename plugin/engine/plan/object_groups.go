@@ -10,6 +10,8 @@ import (
 type Past struct {
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool
+	// IsAsRecorded is set for an unreadable object if a complete run has recorded the desired content.
+	IsAsRecorded bool
 	// Finished is set for a Job with a TTL that has run with the desired content. It is only recorded.
 	Finished bool
 	// JobEnd is the known end of the Job from before the run.

@@ -20,6 +20,7 @@ const (
 	ObstaclePermission  ObstacleType = "missing-permission"
 	ObstacleSavedPlan   ObstacleType = "saved-plan"
 	ObstacleNamespace   ObstacleType = "namespace"
+	ObstacleContext     ObstacleType = "other-context"
 	ObstacleRestoration ObstacleType = "restoration"
 )
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 )
 
 // maxExplained limits how many failures a run investigates. If everything fails, there is usually one cause.
@@ -86,6 +87,9 @@ func (t *step) timeOut(s *subject, limit time.Duration) {
 		t.endUnconfirmed(s)
 	case s.mayStayUnready() && s.decideBefore(t.now).State != readiness.Ready:
 		t.tolerate(s, s.describe())
+	case s.decide(s.latest, t.now).IsAtWork:
+		t.failAtLimit(s, fmt.Sprintf("not ready after %s: %s. If that state is ready, say so with the annotation %s",
+			limit, s.describe(), rules.ReadyWhenAnnotation))
 	default:
 		t.failAtLimit(s, fmt.Sprintf("not ready after %s: %s", limit, s.describe()))
 	}

@@ -161,6 +161,8 @@ func (j *judge) weighOperator(u *unstructured.Unstructured, verdict readiness.Ve
 	case j.isChanged && verdict.IsFailing():
 		verdict.Source = readiness.FromTable // even a general sign fails the object at a time limit
 		return verdict
+	case verdict.IsAtWork && (j.isChanged || (j.isWritten && j.isBinding)):
+		return readiness.Verdict{Reason: verdict.Reason, IsAtWork: true, Source: readiness.FromTable}
 	case j.isBinding:
 		if verdict.IsUnchecked { // changing signs don't start the time again
 			verdict.EndsAfter = max(0, verdict.EndsAfter-age)

@@ -24,14 +24,21 @@ func checkStuck(t *step, s *subject, found Pods) {
 		hasRetried := t.hasRetried(s, h, trouble.Restarts) // also without a fault, since it notes the count
 		return hasRetried && h.hasLastingFault(t.now)
 	})
-	t.withFailingPods[s] = t.isFailingJob(s, found.All) || len(lasting) > 0 || slices.ContainsFunc(found.Troubles, blocksRollout)
-	if len(lasting) == 0 || t.mustKeepWaiting(s) {
+	fault := ""
+	if s.rejections.note(found.All, t.now) {
+		fault = "are rejected by their nodes, one after another"
+	}
+	if len(lasting) > 0 {
+		fault = lasting[0].Fault.Text
+	}
+	t.withFailingPods[s] = t.isFailingJob(s, found.All) || fault != "" || slices.ContainsFunc(found.Troubles, blocksRollout)
+	if fault == "" || t.mustKeepWaiting(s) {
 		return
 	}
 	s.isStuck = true
-	text := "its new Pods " + lasting[0].Fault.Text
+	text := "its new Pods " + fault
 	if s.isUntouched() && !s.Planned.Past.Awaited {
-		text = "its Pods " + lasting[0].Fault.Text
+		text = "its Pods " + fault
 	}
 	if t.Stuck == FailIfStuck {
 		t.failWithCause(s, text+": "+s.describeLastState())

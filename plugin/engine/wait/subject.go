@@ -46,6 +46,7 @@ type subject struct {
 	reload     reloadWait
 	failing    failingCondition
 	containers containers
+	rejections rejections
 	// lastActivity is for Strategy.Idle. refusedSince is the first of the looks that found its creation refused.
 	lastActivity, refusedSince time.Time
 	// watch is nil unless the confirmation knows the subject.

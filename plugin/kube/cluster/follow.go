@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"time"
 
@@ -224,6 +225,9 @@ func (f *follower) read(ctx context.Context, w watch.Interface) (received bool) 
 		object, ok := e.Object.(*unstructured.Unstructured)
 		if !ok || e.Type == watch.Error {
 			f.options.ResourceVersion = ""
+			if err := apierrors.FromObject(e.Object); !apierrors.IsResourceExpired(err) && !apierrors.IsGone(err) {
+				f.report(ctx, Change{}, fmt.Errorf("watch %s: %w", f.mapping.GVK.Kind, err))
+			}
 			return received
 		}
 		received = true

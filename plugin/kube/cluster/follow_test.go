@@ -118,9 +118,8 @@ func TestFollowContinuesABrokenWatch(t *testing.T) {
 func TestFollowListsAgainAfterAnExpiredVersion(t *testing.T) {
 	status := metav1.Status{Code: 410, Reason: metav1.StatusReasonExpired}
 	for name, broken := range map[string]func() (watch.Interface, error){
-		"refused":                        refusing(&apierrors.StatusError{ErrStatus: status}),
-		"an error event":                 playing(watch.Event{Type: watch.Error, Object: &status}),
-		"an error event of another kind": playing(watch.Event{Type: watch.Error, Object: &metav1.Status{Code: 500}}),
+		"refused":        refusing(&apierrors.StatusError{ErrStatus: status}),
+		"an error event": playing(watch.Event{Type: watch.Error, Object: &status}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -130,6 +129,17 @@ func TestFollowListsAgainAfterAnExpiredVersion(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFollowReportsAnErrorEventAndListsAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		broken := playing(watch.Event{Type: watch.Error, Object: &metav1.Status{Code: 500, Message: "the cache is down"}})
+		s := &scripted{watches: []func() (watch.Interface, error){broken}}
+		got := received(t, s, time.Minute)
+		require.Len(t, got, 3)
+		assert.Contains(t, got[1], "the cache is down")
+		assert.Equal(t, []string{"list", "watch 10", "list", "watch 10"}, s.calls)
+	})
 }
 
 func TestFollowPollsWithoutTheRightToWatch(t *testing.T) {

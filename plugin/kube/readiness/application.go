@@ -37,7 +37,7 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 		return waiting("its repository is being scanned for its version")
 	case isOld(main):
 		return waiting("the controller has started on its latest spec")
-	case state == "Suspended", main.Reason == "RequirementsUnmet":
+	case state == "Suspended":
 		return notChecked(message, 0)
 	case state == "Failed", hasCause && (state == "Degraded" || state == ""):
 		return failed(message)

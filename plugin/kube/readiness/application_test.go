@@ -30,7 +30,7 @@ func TestApplicationIsReadyOnlyForItsLatestSpec(t *testing.T) {
 		"an apply on Deckhouse":                {"Degraded", unready("ApplyingManifests"), "", "waiting"},
 		"a download is retried":                {"Updating", unready("DownloadFailed"), "", "unchecked after 30s"},
 		"an update window":                     {"Updating", ready, "", "unchecked after 30s"},
-		"a requirement":                        {"Pending", "{type: Installed, status: 'False', reason: RequirementsUnmet}", "", "unchecked after 0s"},
+		"a requirement":                        {"Pending", "{type: Installed, status: 'False', reason: RequirementsUnmet}", "", "waiting"},
 		"suspended":                            {"Suspended", unready("RequirementsUnmet"), "", "unchecked after 0s"},
 		"no workloads":                         {"Pending", "{type: Installed, status: 'False', reason: Reconciling, message: NoWorkloads}", "", "unchecked after 0s"},
 		"the earlier version":                  {"Ready", ready, "currentVersion: {version: v0.9.0}", "unchecked after 30s"},

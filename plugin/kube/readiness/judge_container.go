@@ -37,6 +37,7 @@ var (
 	// waitingFaults are by the reason why a container waits.
 	waitingFaults = map[string]Fault{
 		"InvalidImageName":           {"can't pull an image", 0},
+		"ImageInspectError":          {"can't pull an image", 0},
 		"ErrImageNeverPull":          {"can't pull an image", 0},
 		"ErrImagePull":               {"can't pull an image", pullGrace},
 		"ImagePullBackOff":           {"can't pull an image", pullGrace},

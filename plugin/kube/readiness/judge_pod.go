@@ -161,6 +161,11 @@ func joinTexts(reason, message string) string {
 	return Condition{Reason: reason, Message: strings.TrimSpace(message)}.Text()
 }
 
+// IsRejected reports whether the kubelet has refused to run the Pod.
+func (p Pod) IsRejected() bool {
+	return kinds.HasEnded(p.Object) && strings.HasPrefix(fields.TextAt(p.Object, "status", "message"), "Pod was rejected")
+}
+
 // CountCrashes returns how often the containers of the Pod have ended in vain.
 func (p Pod) CountCrashes() (count int) {
 	for _, c := range listContainers(readPod(p.Unstructured)) {

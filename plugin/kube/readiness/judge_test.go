@@ -112,6 +112,7 @@ func TestFaultsOfPods(t *testing.T) {
 		"a Job retries":         {ofJob, crashLoop, Fault{}},
 		"a Job lacks its image": {ofJob, "state: {waiting: {reason: ErrImagePull}}", noImage},
 		"pull back-off":         {"", "state: {waiting: {reason: ImagePullBackOff}}", noImage},
+		"short image name":      {"", "state: {waiting: {reason: ImageInspectError}}", Fault{Text: noImage.Text}},
 		"invalid image":         {"", "state: {waiting: {reason: InvalidImageName}}", Fault{Text: noImage.Text}},
 		"missing Secret":        {"", "state: {waiting: {reason: CreateContainerConfigError}}", Fault{"can't create a container", createGrace}},
 		"slow pull":             {"", "state: {waiting: {reason: ContainerCreating}}", Fault{}},

@@ -50,6 +50,7 @@ func bySigns(live *unstructured.Unstructured) Verdict {
 		verdict = Verdict{Reason: found.text, EndsAfter: MinFailure, Condition: "failure", Source: FromSigns}
 	case found.meaning == progress:
 		verdict = inProgress(found.text)
+		verdict.IsAtWork = reportsWork(live)
 	}
 	return noteSuspension(live, replaceCounter(live, verdict))
 }

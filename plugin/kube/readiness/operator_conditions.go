@@ -102,6 +102,7 @@ func readConditionSign(c Condition) sign {
 		s.isMinor = true
 	}
 	s.namesObstacle = hasObstacle(c)
+	s.namesWork = namesWork(c.Reason)
 	return s
 }
 

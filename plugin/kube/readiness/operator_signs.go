@@ -22,6 +22,8 @@ type sign struct {
 	isMinor bool
 	// namesObstacle is set if the sign says what is missing, and not only that the operator is at work.
 	namesObstacle bool
+	// namesWork is set if the operator says that it is at work.
+	namesWork bool
 }
 
 // explainsMore reports whether a sign is a better quote than another one.
@@ -71,6 +73,11 @@ func hasSign(all []sign, wanted meaning) bool {
 	return slices.ContainsFunc(all, func(s sign) bool { return s.meaning == wanted && !s.isMinor })
 }
 
+// reportsWork reports whether the status says of the whole object that its operator is at work.
+func reportsWork(live *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(listSigns(live), func(s sign) bool { return s.namesWork && s.meaning == progress && !s.isMinor })
+}
+
 // isAtWork reports whether the operator says that it is still under way. Many call an object degraded meanwhile.
 func isAtWork(live *unstructured.Unstructured) bool {
 	phase := readMeaning(fields.TextAt(live.Object, "status", "phase"))
@@ -80,7 +87,7 @@ func isAtWork(live *unstructured.Unstructured) bool {
 
 func listSigns(live *unstructured.Unstructured) []sign {
 	if text, isText := live.Object["status"].(string); isText {
-		return []sign{{meaning: readMeaning(text), text: "status " + text}}
+		return []sign{{meaning: readMeaning(text), text: "status " + text, namesWork: namesWork(text)}}
 	}
 	return slices.Concat(listConditionSigns(live), listFieldSigns(fields.MapAt(live.Object, "status"), "", 0), listCountSigns(live))
 }
@@ -130,6 +137,7 @@ func readFieldSign(status map[string]any, path, key string) sign {
 		s.meaning = progress
 	case isMain || partKey.MatchString(key):
 		s.meaning = readMeaning(fields.TextAt(status, key))
+		s.namesWork = namesWork(fields.TextAt(status, key))
 	default:
 		return sign{}
 	}

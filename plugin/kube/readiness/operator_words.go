@@ -33,6 +33,17 @@ var vocabulary = map[meaning][]string{
 		fail failed failing failure faulted invalid lost misconfigured rejected unhealthy unrecoverable`),
 }
 
+// passiveWords are the words of progress that don't say that an operator is at work.
+var passiveWords = strings.Fields(`awaiting pending queued red submitted unavailable unready waiting`)
+
+// namesWork reports whether a phase or a reason is like Provisioning, and not like Pending or WaitingForInit.
+func namesWork(text string) bool {
+	words := splitWords(text)
+	isPassive := func(word string) bool { return slices.Contains(passiveWords, word) }
+	isProgress := func(word string) bool { return lookUp(word) == progress }
+	return readMeaning(text) == progress && slices.ContainsFunc(words, isProgress) && !slices.ContainsFunc(words, isPassive)
+}
+
 var capitalizedWord = regexp.MustCompile(`[A-Z][a-z]`)
 
 // splitWords splits texts such as DNSNotReady, CREATE_FAILED and "in progress" into words in lower case.

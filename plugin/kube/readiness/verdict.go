@@ -34,6 +34,8 @@ type Verdict struct {
 	IsPaused bool
 	// IsUnchecked means that the readiness can't be known. The wait then ends without a failure, after EndsAfter.
 	IsUnchecked bool
+	// IsAtWork is set for a general sign of active work. A run that has written the object waits for its end.
+	IsAtWork bool
 	// LacksAddress is set with IsUnchecked for a Gateway that clients may be unable to reach.
 	LacksAddress bool
 	// EndsAfter, if it isn't 0, ends the wait once Condition has held for so long. Without IsUnchecked, the object fails.

@@ -31,6 +31,10 @@ func Load(in io.Reader, file string) (object.Set, error) {
 // them. isOther may be nil, and is called concurrently.
 func (r *Reader) Objects(data []byte, isOther func(root *Node) bool) (set object.Set, others []*Node) {
 	parts := r.split(data)
+	if len(parts) > object.MaxCount {
+		r.refuseSize(parts[object.MaxCount].line, "there are %d documents, and the limit is %d", len(parts), object.MaxCount)
+		return set, nil
+	}
 	loaders := make([]*loader, len(parts))
 	// For a plan with thousands of unchanged objects, parsing takes most of the time.
 	var next atomic.Int64

@@ -129,6 +129,16 @@ func toTexts(resources corev1.ResourceList) map[string]string {
 	return out
 }
 
+// ReadRights returns Options.Rights of the installation in a namespace.
+func ReadRights(ctx context.Context, c *cluster.Client, namespace string) (_ Rights, isInstalled bool, _ error) {
+	d, err := getDeployment(ctx, c, namespace)
+	if d == nil {
+		return "", false, err
+	}
+	rights, err := readRights(ctx, c)
+	return rights, true, err
+}
+
 // readRights finds the value of --rbac by the objects that only it creates.
 func readRights(ctx context.Context, c *cluster.Client) (Rights, error) {
 	for _, sign := range []struct {

@@ -40,6 +40,9 @@ type Scoper interface {
 //
 // Finish doesn't change its arguments.
 func Finish(ctx context.Context, results []Result, s Scoper, defaultNamespace string) ([]Result, error) {
+	if err := checkCount(results); err != nil {
+		return nil, err
+	}
 	finished := withoutSpare(results)
 	f := finisher{scopes: newScopes(results, s), seen: map[object.Ref]Place{}}
 	for i := range finished {
@@ -57,6 +60,17 @@ func Finish(ctx context.Context, results []Result, s Scoper, defaultNamespace st
 		return nil, err
 	}
 	return finished, nil
+}
+
+func checkCount(results []Result) error {
+	count := 0
+	for _, r := range results {
+		count += len(r.Objects)
+	}
+	if count > object.MaxCount {
+		return fmt.Errorf("the files have %d objects, and the limit is %d: split them into several projects", count, object.MaxCount)
+	}
+	return nil
 }
 
 // withoutSpare returns the results without IfMissing objects that are also built otherwise.

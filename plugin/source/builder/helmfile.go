@@ -38,7 +38,7 @@ type helmfileOptions struct {
 	allowProgram, onlyGotmpl bool
 }
 
-func (o *helmfileOptions) includesCRDs() bool { return o.includeCRDs != nil && *o.includeCRDs }
+func (o *helmfileOptions) rendersCRDs() bool { return o.includeCRDs == nil || *o.includeCRDs }
 
 func helmfileType() Type {
 	return Type{
@@ -279,7 +279,7 @@ func (b Builder) helmfileRelease(
 		source:       source,
 		values:       all,
 		sharedValues: shared,
-		includeCRDs:  o.includesCRDs(),
+		includeCRDs:  o.rendersCRDs(),
 		kubeVersion:  o.kubeVersion,
 	})
 	rendered.Warnings = append(rendered.Warnings, slices.Compact(warnings)...)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/helmfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
@@ -81,13 +83,17 @@ func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helm
 		return nil, markUnavailable(err, true) // the program doesn't tell the cause
 	}
 	b.hide(append(fetched, program.Vars.Hidden()...))
+	o, _ := m.Options.(*helmfileOptions)
 	var parts []helmfilePart
 	for _, r := range releases {
 		result, err := chart.ReadOutput(r.Files)
 		if err != nil {
 			return nil, fmt.Errorf("release %s: %w", r.Name, err)
 		}
-		result.OmitsCRDs = r.OmitsCRDs
+		if !o.rendersCRDs() || b.SkipCRDs {
+			result.OmitsCRDs = len(result.CRDs) > 0
+			result.CRDs = nil
+		}
 		rendered := release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}
 		built := b.toContent(rendered, result)
 		built.releases[0].Chart = r.DescribeChart(result.Objects)
@@ -115,7 +121,7 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 		Run:         b.run,
 		Read:        b.reader(ctx, m),
 		Namespace:   b.releaseNamespace(release{namespace: m.DefaultNamespace}),
-		IncludeCRDs: o.includesCRDs() && !b.SkipCRDs,
+		IncludeCRDs: ptr.Deref(o.includeCRDs, false) && !b.SkipCRDs,
 	}
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))

@@ -46,8 +46,8 @@ func (b Builder) joinReleases(
 		for _, mistake := range part.Mistakes {
 			all.Warnings = append(all.Warnings, mistake.Warning())
 		}
-		if part.releases[0].SkipsCRDs && o.includeCRDs == nil && !b.SkipCRDs {
-			warn(": the files in the chart's crds/ are left out. Set helmfile.includeCRDs in the manifest to true, or to false to hide this warning")
+		if o.includeCRDs == nil {
+			part.Objects = markCRDsIfMissing(part.Objects, part.releases[0].Definitions)
 		}
 		keptParts = append(keptParts, part)
 		kept = append(kept, part.Release)
@@ -110,13 +110,22 @@ func inEveryCluster(namespace string) bool {
 	return namespace == "default" || strings.HasPrefix(namespace, "kube-")
 }
 
-// withoutKnownCRDs removes CustomResourceDefinitions that an earlier release contains
-// with equal content. Two releases of one chart have the same CRDs.
+// markCRDsIfMissing makes the named CRDs of crds/ behave as in Helm, which only creates missing ones.
+func markCRDsIfMissing(objects []object.Object, names []string) []object.Object {
+	objects = slices.Clone(objects)
+	for i, o := range objects {
+		objects[i].IfMissing = kinds.IsDefinition(o.Ref()) && slices.Contains(names, o.Name())
+	}
+	return objects
+}
+
+// withoutKnownCRDs removes the CustomResourceDefinitions that an earlier release provides. Two releases of one chart
+// have the same CRDs.
 func withoutKnownCRDs(known, objects []object.Object) []object.Object {
 	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		isEqual := func(k object.Object) bool {
-			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
+		isProvider := func(k object.Object) bool {
+			return k.Ref() == o.Ref() && (o.IfMissing || (!k.IfMissing && object.Equal(k.Body, o.Body)))
 		}
-		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isEqual)
+		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isProvider)
 	})
 }

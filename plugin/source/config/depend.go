@@ -1,9 +1,12 @@
 package config
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -27,6 +30,9 @@ func (l *loader) dependencies() {
 	}
 	if len(l.findings) == 0 {
 		l.refuseCycle(known)
+	}
+	if len(l.findings) == 0 {
+		l.warnAboutLostOrder(known)
 	}
 }
 
@@ -87,27 +93,72 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 	}
 }
 
+// warnAboutLostOrder names the manifests that would wait for an earlier one if the file had no dependsOn.
+func (l *loader) warnAboutLostOrder(known map[string]*entry) {
+	var all []Manifest
+	for _, m := range l.manifests {
+		all = append(all, m.Manifest)
+	}
+	if !hasDependsOn(all) {
+		return
+	}
+	order := findListOrder(all)
+	for _, m := range l.manifests {
+		earlier := order[m.Name]
+		if earlier == "" || listAwaited(m.Name, known).Has(earlier) || listAwaited(earlier, known).Has(m.Name) {
+			continue
+		}
+		text := fmt.Sprintf("manifest %s doesn't wait for %s, because dependsOn replaces the order of the list: "+
+			"add dependsOn: [%[2]s], or list %[1]s first", m.Name, earlier)
+		l.warnings = append(l.warnings, yamlio.Finding{File: m.File, Line: m.Line, Key: m.at, Text: text})
+	}
+}
+
+// listAwaited returns a manifest and all that it depends on, also indirectly.
+func listAwaited(name string, known map[string]*entry) sets.Set[string] {
+	all := sets.New(name)
+	for open := []string{name}; len(open) > 0; open = open[1:] {
+		for _, next := range known[open[0]].DependsOn {
+			if !all.Has(next) {
+				all.Insert(next)
+				open = append(open, next)
+			}
+		}
+	}
+	return all
+}
+
 // Dependencies maps each manifest to the manifests that it waits for. If no manifest
 // has dependsOn, the order of the file counts: each manifest waits for the last
 // manifest before it that has tests or sets wait.
 func (f *File) Dependencies() map[string][]string {
 	all := map[string][]string{}
-	explicit := false
 	for _, m := range f.Tazuna.Spec.Manifests {
 		all[m.Name] = m.DependsOn
-		explicit = explicit || len(m.DependsOn) > 0
 	}
-	if explicit {
-		return all
+	if !hasDependsOn(f.Tazuna.Spec.Manifests) {
+		for name, earlier := range findListOrder(f.Tazuna.Spec.Manifests) {
+			all[name] = []string{earlier}
+		}
 	}
+	return all
+}
+
+func hasDependsOn(all []Manifest) bool {
+	return slices.ContainsFunc(all, func(m Manifest) bool { return len(m.DependsOn) > 0 })
+}
+
+// findListOrder maps manifests to the last one before them that has tests or sets wait.
+func findListOrder(all []Manifest) map[string]string {
+	order := map[string]string{}
 	holding := ""
-	for _, m := range f.Tazuna.Spec.Manifests {
+	for _, m := range all {
 		if holding != "" {
-			all[m.Name] = []string{holding}
+			order[m.Name] = holding
 		}
 		if len(m.Tests) > 0 || m.Wait {
 			holding = m.Name
 		}
 	}
-	return all
+	return order
 }

@@ -22,6 +22,25 @@ func TestDependsOn(t *testing.T) {
 	assert.Equal(t, map[string][]string{"app": {"db", "net"}, "db": {"net"}, "net": nil, "free": nil}, f.Dependencies())
 }
 
+func TestLostOrderOfTheListIsNamed(t *testing.T) {
+	const db = "  - {name: db, type: yaml, path: a, tests: [{type: WaitUntil, waitUntil: {resource: {apiVersion: v1, kind: Pod}, name: db, condition: 'true'}}]}\n"
+	for name, c := range map[string]struct {
+		later string
+		want  int
+	}{
+		"no dependsOn": {"  - {name: web, type: yaml, path: b}\n", 0},
+		"lost":         {"  - {name: web, type: yaml, path: b}\n  - {name: job, type: yaml, path: c, dependsOn: [db]}\n", 1},
+		"kept":         {"  - {name: web, type: yaml, path: b, dependsOn: [db]}\n  - {name: job, type: yaml, path: c, dependsOn: [web]}\n", 0},
+	} {
+		f, err := manifests(t, db+c.later)
+		require.NoError(t, err, name)
+		require.Len(t, f.Warnings, c.want, name)
+		for _, w := range f.Warnings {
+			assert.Contains(t, w.Text, "manifest web doesn't wait for db", name)
+		}
+	}
+}
+
 func TestInvalidDependsOnIsRefused(t *testing.T) {
 	for name, test := range map[string]struct{ entries, want string }{
 		"unknown": {

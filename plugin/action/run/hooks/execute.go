@@ -150,4 +150,5 @@ func (unrecorded) Pending(bool) bool                                { return fal
 func (unrecorded) WriteAhead(context.Context, []state.Key) error    { return nil }
 func (unrecorded) Applied(state.Entry)                              {}
 func (unrecorded) Removed(state.Key)                                {}
+func (unrecorded) SaveProgress(context.Context) error               { return nil }
 func (unrecorded) Save(context.Context, bool, state.Metadata) error { return nil }

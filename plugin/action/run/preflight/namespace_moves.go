@@ -22,6 +22,8 @@ type Namespaces struct {
 	Targets map[string]targeting.Target
 	// Sources identify the files, like state.Record.Source.
 	Sources map[string]string
+	// FindRepository identifies their repository, like state.Record.Repository.
+	FindRepository func() string
 	// HasPlainFiles says whether kubectl could apply a manifest. Unlike kubectl, Helm accepts any -n.
 	HasPlainFiles map[string]bool
 	// AllowsMove is set by --change-namespace.
@@ -71,14 +73,25 @@ func (n Namespaces) describeOtherSources() (texts []string) {
 		if len(recorded) == 0 || len(built) == 0 || built.HasAny(recorded...) {
 			continue
 		}
-		source := n.Sources[in.Manifest]
-		if source != "" && source != in.Record.Source {
-			texts = append(texts, fmt.Sprintf("manifest %s was applied from other files to namespace %s, and these files use namespace %s. "+
+		if origin := n.describeOtherOrigin(in); origin != "" {
+			texts = append(texts, fmt.Sprintf("manifest %s was applied from %s to namespace %s, and these files use namespace %s. "+
 				"Use another manifest name to keep both, or --change-namespace to move the objects",
-				in.Record.Address(), wording.List(recorded, maxNames), wording.List(sets.List(built), maxNames)))
+				in.Record.Address(), origin, wording.List(recorded, maxNames), wording.List(sets.List(built), maxNames)))
 		}
 	}
 	return texts
+}
+
+// describeOtherOrigin returns "" if a record may come from the files of this run.
+func (n Namespaces) describeOtherOrigin(in planner.Input) string {
+	source := n.Sources[in.Manifest]
+	switch {
+	case source != "" && source != in.Record.Source:
+		return "other files"
+	case in.Record.Repository != "" && n.FindRepository() != "" && n.FindRepository() != in.Record.Repository:
+		return "another repository"
+	}
+	return ""
 }
 
 // FindObstacles refuses a plan that would move objects to another namespace because of -n, and so

@@ -1,6 +1,7 @@
 package releases
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -8,10 +9,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// WarnAboutOtherContexts warns about recorded objects of releases that are left out because of their
-// kubeContext, and reports whether there are any. The kubeconfig may just have another name for that
-// context, so nothing must be deleted.
-func (s Set) WarnAboutOtherContexts() (found bool) {
+// FindOtherContexts refuses to leave out a release because of its kubeContext if the record has its objects. The
+// kubeconfig may just have another name for that context.
+func (s Set) FindOtherContexts() (found plan.Obstacles) {
 	for _, result := range s.Results {
 		rec := s.Records[result.Manifest]
 		if rec == nil || !s.Selected[result.Manifest] {
@@ -23,10 +23,9 @@ func (s Set) WarnAboutOtherContexts() (found bool) {
 				return has(other) && !slices.ContainsFunc(result.Releases, has)
 			}
 			if slices.ContainsFunc(rec.Entries, isOnlyInOther) {
-				s.Remarks.Add(plan.Caution(plan.TypeTarget,
-					"manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
-						"To delete its objects, disable the release for one run", result.Manifest, other.Name).In(result.Manifest))
-				found = true
+				text := fmt.Sprintf("manifest %s: release %s is for another kubeContext, but was applied here. "+
+					"Give this context that name. To delete the objects instead, disable the release for one run", result.Manifest, other.Name)
+				found = append(found, plan.Obstacle{Type: plan.ObstacleContext, Message: text})
 			}
 		}
 	}

@@ -21,8 +21,9 @@ func KeepOutliving(in *planner.Input, releases []builder.Release) {
 			in.Kept = append(in.Kept, ref)
 		}
 	}
-	if slices.ContainsFunc(releases, func(r builder.Release) bool { return r.SkipsCRDs }) {
-		for _, name := range in.ChartDefinitions {
+	for _, name := range in.ChartDefinitions {
+		mayNeed := func(r builder.Release) bool { return r.SkipsCRDs || slices.Contains(r.Definitions, name) }
+		if slices.ContainsFunc(releases, mayNeed) {
 			keep(kinds.NewDefinitionRef(name))
 		}
 	}

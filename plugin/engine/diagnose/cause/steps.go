@@ -110,6 +110,8 @@ func (c Cause) adviseOnPod(with Commands) Advice {
 		return Advice{Step: stepCreated, Next: "wait, or check its finalizers and its node: " + with.spell("describe", c.Trouble.Pod.Unstructured)}
 	case c.Trouble.IsUnscheduled():
 		return Advice{Step: stepScheduled, Failed: true, Next: "compare its requests, node selector, tolerations and volumes with the nodes: " + with.Kubectl("describe", "nodes")}
+	case waitsFor("ImageInspectError"):
+		return Advice{Step: stepPulled, Failed: true, Next: "write the name of the image in full, with its registry"}
 	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{Step: stepPulled, Failed: true, Next: "check the name and tag of the image, and the Pod's imagePullSecrets"}
 	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):

@@ -36,6 +36,8 @@ func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
 		return ObjectStatus{Status: Unknown, Reason: f.Err.Error()}
 	case end == readiness.JobFailed:
 		return ObjectStatus{Status: NotReady, Reason: "failed, and deleted after its TTL", Failed: true}
+	case end == readiness.JobUnseen && e.Awaited:
+		return ObjectStatus{Status: NotReady, Reason: plan.UnseenJobReason, IsUnseenJob: true}
 	case end == readiness.JobUnseen:
 		return ObjectStatus{Status: Ready, Reason: plan.UnseenJobReason, IsUnseenJob: true}
 	case end == readiness.JobCompleted && e.RanBefore == e.ContentHash:

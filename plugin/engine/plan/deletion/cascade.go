@@ -30,8 +30,8 @@ type sortedMembers struct {
 	contained, untracked int
 }
 
-func (m *sortedMembers) hasOnlyDeleted() bool {
-	return m.untracked+len(m.desired)+len(m.kept)+len(m.recorded)+len(m.dependents) == 0
+func (found *sortedMembers) hasOnlyDeleted() bool {
+	return found.untracked+len(found.desired)+len(found.kept)+len(found.recorded)+len(found.dependents) == 0
 }
 
 // describeCascades adds what goes with each object to the plan.

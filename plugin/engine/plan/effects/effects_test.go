@@ -261,6 +261,7 @@ func TestPodsRefused(t *testing.T) {
 	checkScenarios(t, "pods-refused", map[string]scenario{
 		"policy":            {files: deployment, edits: image, refusal: denial, want: texts("warning Deployment n/web can't start new Pods: " + denial)},
 		"new workload":      {added: deployment, refusal: denial},
+		"every trial":       {files: deployment, edits: image, refusal: denial, liveRefusal: denial, want: texts("info Deployment n/web keeps its old Pods if the new ones can't start. Admission refuses a trial of both: " + denial)},
 		"changed policy":    {files: deployment, edits: image, added: "ValidatingAdmissionPolicy p", refusal: denial, want: unchecked("the plan also changes an admission policy")},
 		"relaxed level":     {files: deployment + level("restricted"), edits: append(image, "restricted", "baseline"), refusal: "violates PodSecurity", want: unchecked("the plan also changes the Pod Security level of its namespace")},
 		"stricter level":    {files: web("Deployment", "", "hostNetwork: true") + level("privileged"), edits: texts("privileged", "baseline"), want: refused("they violate the new Pod Security level baseline (host namespaces)")},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -46,9 +47,9 @@ type scenario struct {
 	readyPods int64
 	// handsOver plans the handovers first, and noWait is --wait=false.
 	handsOver, noWait bool
-	// refusal answers the dry runs. forbidden and failing are kinds that can't be listed.
-	refusal, forbidden, failing string
-	want                        []string
+	// refusal answers the first dry run, and liveRefusal the second. forbidden and failing are kinds that can't be listed.
+	refusal, liveRefusal, forbidden, failing string
+	want                                     []string
 }
 
 // stubCluster lists fixed objects. The scripts effect-*.txtar use a real server.
@@ -58,6 +59,7 @@ type stubCluster struct {
 	objects  []object.Object
 	mu       sync.Mutex
 	requests []string
+	trials   atomic.Int32
 }
 
 func (s *stubCluster) Mapping(_ context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error) {
@@ -96,9 +98,14 @@ func (s *stubCluster) Get(_ context.Context, m cluster.Mapping, namespace, name 
 }
 
 func (s *stubCluster) Create(_ context.Context, _ cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error) {
-	s.record(fmt.Sprint("create ", object.RefOf(body), " ", o.DryRun))
-	if s.refusal != "" {
-		return nil, errors.New(s.refusal)
+	refusal := s.refusal
+	if s.refusal != "" && s.trials.Add(1) == 2 {
+		refusal = s.liveRefusal
+	} else {
+		s.record(fmt.Sprint("create ", object.RefOf(body), " ", o.DryRun))
+	}
+	if refusal != "" {
+		return nil, errors.New(refusal)
 	}
 	return &unstructured.Unstructured{Object: body}, nil
 }

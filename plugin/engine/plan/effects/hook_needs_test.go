@@ -69,7 +69,7 @@ func TestHookThatIsDeletedMeetsNoNeed(t *testing.T) {
 		"it is deleted": {
 			added: user,
 			hooks: hook("Secret s", "pre-upgrade", "helm.sh/hook-delete-policy: hook-succeeded"),
-			want:  texts("warning Deployment n/web can't start new Pods: neither the cluster nor the plan has Secret s"),
+			want:  texts("warning Deployment n/web can't start new Pods: neither the cluster nor the plan has Secret s, which its policy hook-succeeded deletes"),
 		},
 	})
 }

@@ -30,7 +30,7 @@ func (cv *clusterView) checkLostHooks(ctx context.Context) (out []finding) {
 		if !cv.losesHook(ref) {
 			continue
 		}
-		live, err := cv.Fork().FindMetadata(ctx, ref)
+		live, err := cv.Fork().FindLive(ctx, ref)
 		if live == nil && err == nil {
 			continue
 		}

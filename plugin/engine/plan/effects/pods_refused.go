@@ -65,7 +65,7 @@ func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
 
 // checkAdmission sends one Pod of the new template as a dry run.
 func (cv *clusterView) checkAdmission(ctx context.Context, c *view.Change) []finding {
-	err := cv.tryPod(ctx, c, c.After)
+	err := cv.tryNewPod(ctx, c)
 	text := ""
 	if err != nil {
 		text = apierror.Message(err)
@@ -96,7 +96,7 @@ func (cv *clusterView) describeRefusal(ctx context.Context, c *view.Change, reas
 	if !keepsAllPods {
 		return cannotStart(c.Ref, reason)
 	}
-	liveErr := cv.tryPod(ctx, c, c.Before)
+	liveErr := cv.tryPod(ctx, c, c.Before, cv.findPodOwner(ctx, c))
 	if liveErr == nil {
 		return cannotStart(c.Ref, reason)
 	}

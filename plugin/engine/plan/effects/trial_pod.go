@@ -2,6 +2,7 @@ package effects
 
 import (
 	"context"
+	"maps"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,24 +15,46 @@ import (
 )
 
 // tryPod sends a Pod for one version of a workload as a dry run.
-func (cv *clusterView) tryPod(ctx context.Context, c *view.Change, workload map[string]any) error {
+func (cv *clusterView) tryPod(ctx context.Context, c *view.Change, workload, owner map[string]any) error {
 	m, err := cv.cluster.Mapping(ctx, kinds.Pod, "v1")
 	if err != nil {
 		return err
 	}
-	_, err = cv.cluster.Create(ctx, m, newProbe(c, workload, cv.findPodOwner(ctx, c)), cluster.WriteOptions{DryRun: true})
+	_, err = cv.cluster.Create(ctx, m, newProbe(c, workload, owner), cluster.WriteOptions{DryRun: true})
 	return err
 }
 
-// findPodOwner returns the owner reference for a trial. Policies often refuse bare Pods, and some webhooks read the owner.
-// So it names a live ReplicaSet or Job if it finds one.
-func (cv *clusterView) findPodOwner(ctx context.Context, c *view.Change) map[string]any {
+// tryNewPod tries the new template. Few webhooks read the owner of a Pod, so only a refusal is worth the round trip that
+// finds the live one.
+func (cv *clusterView) tryNewPod(ctx context.Context, c *view.Change) error {
+	assumed := assumePodOwner(c)
+	err := cv.tryPod(ctx, c, c.After, assumed)
+	if err == nil || !strings.Contains(err.Error(), "webhook") {
+		return err
+	}
+	live := cv.findPodOwner(ctx, c)
+	if maps.Equal(live, assumed) {
+		return err
+	}
+	return cv.tryPod(ctx, c, c.After, live)
+}
+
+// assumePodOwner returns an owner reference of the usual kind, since policies often refuse bare Pods.
+func assumePodOwner(c *view.Change) map[string]any {
 	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
+	if child := kinds.FindWorkload(c.Ref.GroupKind()).Child; !child.Empty() {
+		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
+	}
+	return owner
+}
+
+// findPodOwner is assumePodOwner with a live ReplicaSet or Job, if it finds one.
+func (cv *clusterView) findPodOwner(ctx context.Context, c *view.Change) map[string]any {
+	owner := assumePodOwner(c)
 	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
 	if child.Empty() {
 		return owner
 	}
-	owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
 	optional := cv.Fork() // the trial also works without these lists
 	if c.CountPodsBefore() > 0 {
 		running, _ := optional.ListPods(ctx, c.Ref.Namespace, view.Active)

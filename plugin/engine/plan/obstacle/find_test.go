@@ -78,6 +78,7 @@ func listTypeCases() []typeCase {
 		{plan.ObstaclePermission, withKnown(plan.ObstaclePermission), "1 0 0 0 1 1", ""},
 		{plan.ObstacleSavedPlan, withKnown(plan.ObstacleSavedPlan), "3 3 3 0 3 3", ""},
 		{plan.ObstacleNamespace, withKnown(plan.ObstacleNamespace, plan.ChangeNamespace), "3 3 3 0 3 3", "--change-namespace"},
+		{plan.ObstacleContext, withKnown(plan.ObstacleContext), "3 3 3 3 3 3", ""},
 		{plan.ObstacleRestoration, withKnown(plan.ObstacleRestoration), "3 3 3 0 3 3", ""},
 		{plan.ObstacleFailOn, withWarning(plan.TypeLostObject), "3 3 3 3 3 3", "--fail-on=-lost-object"},
 		{plan.ObstacleWarning, withWarning(plan.TypeHelmValues), "3 3 3 0 3 3", "--fail-on=-helm-values"},

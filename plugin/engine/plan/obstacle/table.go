@@ -54,6 +54,7 @@ func listRows() []row {
 		{plan.ObstaclePermission, failure, stop, stop, predictions, false, false, ""},
 		{plan.ObstacleSavedPlan, refusal, stop, stop, nil, false, false, ""},
 		{plan.ObstacleNamespace, refusal, stop, stop, nil, false, false, ""},
+		{plan.ObstacleContext, refusal, stop, stop, nil, true, false, ""},
 		{plan.ObstacleRestoration, refusal, stop, stop, nil, false, false, ""},
 		{plan.ObstacleFailOn, refusal, stop, stop, nil, true, false, ""},
 		{plan.ObstacleWarning, refusal, stop, stop, nil, false, false, ""},

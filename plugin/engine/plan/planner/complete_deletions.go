@@ -47,7 +47,7 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	if !policy.PruneProtected {
 		outliving := prune.Outlives{}
 		for _, in := range d.inputs {
-			outliving[in.Manifest] = in.listOutliving()
+			outliving[in.Manifest] = in.ListOutliving()
 		}
 		guards = append(guards, outliving)
 	}

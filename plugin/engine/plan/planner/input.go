@@ -138,8 +138,8 @@ func (in Input) ListCreatedNamespaces() (all []state.CreatedNamespace) {
 	return all
 }
 
-// listOutliving returns the objects that come with a release, and outlive it.
-func (in Input) listOutliving() sets.Set[object.Ref] {
+// ListOutliving returns the objects that come with a release, and outlive it.
+func (in Input) ListOutliving() sets.Set[object.Ref] {
 	all := sets.New[object.Ref]()
 	for _, n := range in.ListCreatedNamespaces() {
 		all.Insert(object.Ref{Kind: "Namespace", Name: n.Name})

@@ -53,6 +53,7 @@ func (r *kindRead) markForbidden(err error) {
 	for _, s := range r.subjects {
 		s.Fail(fmt.Errorf("%w: %s", plan.ErrUnreadable, err.Error()))
 		s.DryRun.Unverified = s.Err.Error()
+		s.Past.IsAsRecorded = s.recorded && !s.record.LastRun.MayHideWrites() && s.hasRecordedContent()
 	}
 	for _, e := range r.removed {
 		e.readErr = err

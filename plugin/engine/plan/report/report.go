@@ -117,6 +117,8 @@ type Object struct {
 	awaitsParent bool
 	// orphans is set if the deletion of the object leaves its Pods behind. Notes say what becomes of them.
 	orphans bool
+	// isAsRecorded is plan.Past.IsAsRecorded.
+	isAsRecorded bool
 	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
 	allLabels map[string]string
 	// names are the cluster's other names for the kind.
@@ -184,13 +186,15 @@ func (r *Plan) Failed() []error {
 	return out
 }
 
-// Compared returns the report without the Secrets that the user can't read, and their number.
+// Compared returns the report without the Secrets that the user can't read, and their number. They still count as a
+// difference, unless their record proves them unchanged.
 func (r *Plan) Compared() (rest *Plan, unread int) {
+	// Many users can't read Secrets. Any other unreadable kind remains an error.
+	isUnread := func(o Object) bool {
+		return o.Op == plan.OpError && o.Unverified != "" && o.Kind == kinds.Secret.Kind && o.APIVersion == "v1"
+	}
 	out := *r
-	out.Objects = slice.Filter(r.Objects, func(o Object) bool {
-		// Many users can't read Secrets. Any other unreadable kind remains an error.
-		return o.Op != plan.OpError || o.Unverified == "" || o.Kind != kinds.Secret.Kind || o.APIVersion != "v1"
-	})
+	out.Objects = slice.Reject(r.Objects, isUnread)
 	out.Leftover = slice.Filter(r.Leftover, func(l plan.Leftover) bool {
 		return !l.Unchecked || l.IsHeld || l.Kind != kinds.Secret.Kind || l.APIVersion != "v1"
 	})
@@ -198,6 +202,8 @@ func (r *Plan) Compared() (rest *Plan, unread int) {
 	if unread == 0 {
 		return r, 0
 	}
+	mayDiffer := slices.ContainsFunc(r.Objects, func(o Object) bool { return isUnread(o) && !o.isAsRecorded })
+	out.hasOtherDifference = r.hasOtherDifference || mayDiffer || len(out.Leftover) < len(r.Leftover)
 	out.Summary = summarise(&out)
 	return &out, unread
 }

@@ -3,6 +3,7 @@ package lint
 import (
 	"bytes"
 	"debug/elf"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"io/fs"
@@ -14,8 +15,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// FindForeignHooks returns a finding for each hook that is compiled for another system than Linux. No controller in a
-// cluster can start such a hook, and Deckhouse skips it silently.
+// FindForeignHooks returns a finding for each hook that is compiled for another platform than its image, which is
+// linux/amd64. No controller in a cluster can start such a hook, and Deckhouse skips it silently.
 func FindForeignHooks(b *bundle.Bundle, severity report.Severity) (all []report.Finding) {
 	// The build reports the files that can't be read.
 	_ = fs.WalkDir(b.FS, "hooks", func(name string, entry fs.DirEntry, err error) error {
@@ -26,7 +27,7 @@ func FindForeignHooks(b *bundle.Bundle, severity report.Severity) (all []report.
 			return fs.SkipDir
 		}
 		if system := findForeignSystem(readProgramHeader(b.FS, name)); system != "" {
-			text := fmt.Sprintf("the hook is compiled for %s, but clusters run hooks on Linux: run GOARCH=amd64 %s",
+			text := fmt.Sprintf("the hook is compiled for %s, but clusters run hooks on linux/amd64: run %s",
 				system, formatBuildCommand(findSources(b, name), strings.TrimSuffix(name, ".exe")))
 			all = append(all, report.Finding{Severity: severity, Rule: unbuiltRule, File: name, Text: text})
 		}
@@ -34,6 +35,9 @@ func FindForeignHooks(b *bundle.Bundle, severity report.Severity) (all []report.
 	})
 	return all
 }
+
+// machineOffset is the place of the processor in an ELF header.
+const machineOffset = elf.EI_NIDENT + 2
 
 // readProgramHeader returns the first bytes of a file that may be a program, or nil. Windows has no modes, so the
 // name counts too.
@@ -50,14 +54,14 @@ func readProgramHeader(files fs.FS, name string) []byte {
 		return nil
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	header := make([]byte, elf.EI_NIDENT)
+	header := make([]byte, machineOffset+2)
 	if _, err := io.ReadFull(file, header); err != nil {
 		return nil
 	}
 	return header
 }
 
-// findForeignSystem returns "" for a program of Linux, and for any other file.
+// findForeignSystem returns "" for a program of linux/amd64, and for any other file.
 func findForeignSystem(header []byte) string {
 	hasPrefix := func(magic string) bool { return bytes.HasPrefix(header, []byte(magic)) }
 	switch {
@@ -69,6 +73,13 @@ func findForeignSystem(header []byte) string {
 		abi := elf.OSABI(header[elf.EI_OSABI])
 		if abi != elf.ELFOSABI_NONE && abi != elf.ELFOSABI_LINUX {
 			return strings.TrimPrefix(abi.String(), "ELFOSABI_")
+		}
+		machine := elf.Machine(binary.LittleEndian.Uint16(header[machineOffset:]))
+		if elf.Data(header[elf.EI_DATA]) == elf.ELFDATA2MSB {
+			machine = elf.Machine(binary.BigEndian.Uint16(header[machineOffset:]))
+		}
+		if machine != elf.EM_X86_64 {
+			return strings.TrimPrefix(machine.String(), "EM_")
 		}
 	}
 	return ""

@@ -36,7 +36,7 @@ func missingDigestText(name string) string {
 
 func formatBuildCommand(dir, file string) string {
 	up := strings.Repeat("../", strings.Count(dir, "/"))
-	return fmt.Sprintf("CGO_ENABLED=0 GOOS=linux go build -C %s -o %s", dir, up+strings.TrimPrefix(file, "hooks/"))
+	return fmt.Sprintf("CGO_ENABLED=0 GOOS=linux GOARCH=amd64 go build -C %s -o %s", dir, up+strings.TrimPrefix(file, "hooks/"))
 }
 
 // DescribeUnbuilt returns a note for each outdated program, and a finding with the given severity for a missing one.

@@ -93,6 +93,18 @@ func (r *Runtime) keepSecrets(a *app) {
 	r.set(func() { a.keptSecrets = a.keptSecrets.With(current) })
 }
 
+// reportRenderWarning logs a masked warning of the rendering. A guest's verdict shows it too, since lint doesn't render
+// with the values of hooks.
+func (p *applyReporter) reportRenderWarning(ctx context.Context, text string) {
+	p.runtime.Log.Warn("rendered", "application", p.app.name, "warning", text)
+	if !p.runtime.Guest {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report(ctx, []report.Act{describeFinding(plan.Warning(plan.TypeInput, "%s", text))})
+}
+
 // observe reports a write, if the plan has it.
 func (p *applyReporter) observe(ctx context.Context, w cluster.Write) {
 	p.mu.Lock()

@@ -173,7 +173,7 @@ func (r *Runtime) upgrade(
 	result := results[outcome.Mode]
 	if result != nil {
 		for _, w := range result.Warnings {
-			r.Log.Warn("rendered", "application", a.name, "warning", r.scrub(a, w.String()))
+			acts.reportRenderWarning(ctx, r.scrub(a, w.String()))
 		}
 	}
 	for _, w := range slice.Reject(outcome.Warnings, acts.hasListed) {

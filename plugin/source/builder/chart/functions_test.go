@@ -35,3 +35,12 @@ func TestRepeatingFunctionsAgreeWithSprig(t *testing.T) {
 		assert.ErrorContains(t, err, "more than 1024 MiB", name)
 	}
 }
+
+func TestRandomTextHasALimit(t *testing.T) {
+	for _, name := range []string{"randAlpha", "randAlphaNum", "randAscii", "randNumeric", "randBytes"} {
+		_, err := renderText(t, `{{ `+name+` 3000000000 }}`)
+		require.ErrorContains(t, err, "the limit is 1048576", name)
+		_, err = renderText(t, `{{ `+name+` 64 | len }}`)
+		require.NoError(t, err, name)
+	}
+}

@@ -34,8 +34,9 @@ type generators struct {
 	sample Sample
 	called []string
 	// texts is Result.RandomTexts, and pins replaces some of them by their positions.
-	texts []string
-	pins  map[int]string
+	texts  []string
+	pins   map[int]string
+	hashed hashedFiles
 }
 
 var sprigFuncs = sync.OnceValue(sprig.GenericFuncMap)
@@ -52,6 +53,9 @@ func (g *generators) funcs() map[string]any {
 		}
 		funcs[name] = g.recordCalls(name, reflect.ValueOf(f))
 	}
+	LimitRandomTexts(funcs)
+	funcs[enterFunc] = g.hashed.enter
+	funcs[leaveFunc] = g.hashed.leave
 	return funcs
 }
 
@@ -65,12 +69,18 @@ func (g *generators) recordCalls(name string, f reflect.Value) any {
 		}
 		results := f.Call(args)
 		if MakesRandomText(name) && results[0].Kind() == reflect.String {
-			text := cmp.Or(g.pins[len(g.texts)], results[0].String())
-			g.texts = append(g.texts, text)
+			text := g.hashed.repeat(fmt.Sprint(name, len(results[0].String())), func() string { return g.addText(results[0].String()) })
 			results[0] = reflect.ValueOf(text)
 		}
 		return results
 	}).Interface()
+}
+
+// addText records the result of a call, and returns the text that replaces it.
+func (g *generators) addText(generated string) string {
+	text := cmp.Or(g.pins[len(g.texts)], generated)
+	g.texts = append(g.texts, text)
+	return text
 }
 
 // TakesSecret reports whether the arguments of a generator are usually secret. A hash of a sample

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -48,4 +49,27 @@ func (p Pins) selectFor(r Request) map[int]string {
 		return nil
 	}
 	return p.Texts
+}
+
+// maxRandomLength is the size of the largest Secret.
+const maxRandomLength = 1 << 20
+
+// LimitRandomTexts makes the template functions for random text refuse a length that would exhaust the memory.
+func LimitRandomTexts(funcs map[string]any) {
+	for name, f := range funcs {
+		generate, takesLength := f.(func(int) string)
+		generateBytes, canFail := f.(func(int) (string, error))
+		if !MakesRandomText(name) || (!takesLength && !canFail) {
+			continue
+		}
+		funcs[name] = func(length int) (string, error) {
+			switch {
+			case length > maxRandomLength:
+				return "", fmt.Errorf("the length is %d, and the limit is %d", length, maxRandomLength)
+			case canFail:
+				return generateBytes(length)
+			}
+			return generate(length), nil
+		}
+	}
 }

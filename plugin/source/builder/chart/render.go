@@ -51,6 +51,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		funcs[guardFunc] = func(text string) (string, error) { return guardText(rewriteDebugCalls(text)) }
 	}
 	rewriteTemplates(prepared.chart, rewrite)
+	markHashedFiles(prepared.chart)
 	addRoots(prepared.chart)
 	top, _ := prepared.values["Values"].(common.Values)
 	seen := object.Copy(map[string]any(top)) // templates may change their values

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -19,14 +18,6 @@ type Rendered struct {
 	Release
 	// Files maps templates to their output.
 	Files map[string]string
-	// OmitsCRDs is set if Files lacks the files in the chart's crds/.
-	OmitsCRDs bool
-}
-
-func (r *Rendered) omitCRDs() {
-	before := len(r.Files)
-	maps.DeleteFunc(r.Files, func(path, _ string) bool { return chart.IsCRDFile(path) })
-	r.OmitsCRDs = len(r.Files) < before
 }
 
 // contextSuffix returns the end of the output directory of a release. Releases for different

@@ -29,7 +29,7 @@ type Program struct {
 	Namespace    string
 	Vars         Values
 	Capabilities Capabilities
-	// IncludeCRDs keeps the files in crds/ of the charts.
+	// IncludeCRDs renders crds/ of the charts, even if a post-renderer mixes them with the other objects.
 	IncludeCRDs bool
 	// ValuesFiles are merged over the values of every release.
 	ValuesFiles []string
@@ -84,12 +84,7 @@ func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Re
 		return nil, err
 	}
 	flags = append(flags, "--skip-cleanup", "--output-dir="+out, "--output-dir-template="+outputTemplate(releases))
-	// CRDs are rendered and then omitted, so that the caller can warn. A post-renderer would mix them
-	// with the other objects.
-	omitsCRDs := !p.IncludeCRDs && !slices.ContainsFunc(states, func(s state) bool {
-		return s.hasPostRenderer() || strings.Contains(fmt.Sprint(s.HelmDefaults.Args), "--include-crds")
-	})
-	if p.IncludeCRDs || omitsCRDs {
+	if p.IncludeCRDs || !slices.ContainsFunc(states, state.hasPostRenderer) {
 		flags = append(flags, "--include-crds")
 	}
 	values, err := p.valueFlags()
@@ -99,11 +94,7 @@ func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Re
 	if _, err := p.runOnFile(ctx, in, "template", append(flags, values...)...); err != nil {
 		return nil, err
 	}
-	all, err := collect(os.DirFS(out), releases)
-	for i := 0; omitsCRDs && i < len(all); i++ {
-		all[i].omitCRDs()
-	}
-	return all, err
+	return collect(os.DirFS(out), releases)
 }
 
 // valueFlags writes the values for all releases to files, and returns the flags that pass them.

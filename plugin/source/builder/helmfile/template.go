@@ -38,6 +38,7 @@ func newTemplate() *template.Template {
 		delete(functions, outside)
 	}
 	maps.Copy(functions, chart.ReplacedFunctions())
+	chart.LimitRandomTexts(functions)
 	functions["toYaml"] = toYAML
 	functions["fromYaml"] = func(text string) (out map[string]any, err error) {
 		err = yamlio.Unmarshal([]byte(text), "", &out)

@@ -1,17 +1,26 @@
+{{- /* A platform without a domain for applications gets no Ingress. */}}
+{{- $platform := .Platform.applications }}
+{{- if $platform.publicDomainTemplate }}
+{{- $host := printf $platform.publicDomainTemplate .Application.Instance.Name .Application.Instance.Namespace }}
 # The annotation makes the address an endpoint of the application (status.urls).
-{{- $host := printf .Platform.applications.publicDomainTemplate .Application.Instance.Name .Application.Instance.Namespace }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: {{ include "name" (list . "server") }}
   annotations:
     packages.deckhouse.io/application-endpoint-description: The server
+    {{- if eq $platform.https.mode "CertManager" }}
+    cert-manager.io/cluster-issuer: {{ $platform.https.certManager.clusterIssuerName }}
+    {{- end }}
 spec:
-  ingressClassName: {{ .Platform.applications.ingressClass }}
-  {{- if ne .Platform.applications.https.mode "Disabled" }}
+  ingressClassName: {{ $platform.ingressClass }}
+  {{- if eq $platform.https.mode "CertManager" }}
   tls:
   - hosts: [{{ $host }}]
     secretName: {{ include "name" (list . "tls") }}
+  {{- else if eq $platform.https.mode "CustomCertificate" }}
+  tls: # without a Secret, the ingress controller uses its default certificate
+  - hosts: [{{ $host }}]
   {{- end }}
   rules:
   - host: {{ $host }}
@@ -23,3 +32,4 @@ spec:
           service:
             name: {{ include "name" (list . "server") }}
             port: {name: http}
+{{- end }}
