@@ -109,6 +109,10 @@ test-promises: build ## Run a short, seeded form of the long tests of masking, d
 test-node: build build-helm ## Run real containers in the test cluster of KUBECONFIG, see test/node/doc.go
 	PATH="$(CURDIR)/bin:$$PATH" TAZUNA_TEST_NODE=1 go test -vet=off -count 1 -v -parallel 12 -timeout 30m ./test/node
 
+.PHONY: test-argo
+test-argo: build build-controlplane ## Leave and deploy Applications of the real Argo CD, see test/argo/run.sh
+	PATH="$(CURDIR)/bin:$$PATH" sh test/argo/run.sh
+
 .PHONY: test-script
 test-script: build ## Run one script of test/e2e (SCRIPT=drift), or a folder of them (SCRIPT=rollbacks)
 	@SCRIPT='$(SCRIPT)' sh test/tools/test.sh script

@@ -2,6 +2,7 @@
 //
 //	e2e            scripts that read like a terminal log, the commands of the manual, and the oracles
 //	chaos          runs killed at every request, failed reads and storms of faults: make chaos
+//	argo           the real Argo CD: make test-argo
 //	node           real containers on a real kubelet: make test-node
 //	growth         inputs of any size, and tests of their allocations
 //	bench          the benchmark: make bench

@@ -250,9 +250,11 @@ func (e *entry) advise() {
 	r := e.object
 	e.remark(styleBad, r.ReasonBesidesConflicts())
 	if r.Op == plan.OpRefuse && conflicts(r) > 0 {
-		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
 		tools := plan.OwnersToAdopt(r.Differences)
-		if len(tools) > 0 {
+		argo := plan.AdviseOnArgo(tools)
+		e.remark(styleNote, argo)
+		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
+		if len(tools) > 0 && argo == "" {
 			e.remark(styleNote, "Take over the fields of "+strings.Join(tools, " and ")+": --adopt.")
 		}
 	}

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -31,7 +32,8 @@ func (p *printer) printConflicts(o report.Object) {
 	p.noteUnapplied(len(o.Differences) - contested)
 	tools := plan.OwnersToAdopt(o.Differences)
 	if len(tools) > 0 {
-		p.Note("to take over the fields that " + strings.Join(tools, " and ") + " applied server-side, and overwrite their values: use --adopt")
+		p.Note(cmp.Or(plan.AdviseOnArgo(tools),
+			"to take over the fields that "+strings.Join(tools, " and ")+" applied server-side, and overwrite their values: use --adopt"))
 	}
 	if contested > 0 {
 		p.Note("to keep the live value: copy it into your files or chart values, or remove the field from them")

@@ -66,6 +66,7 @@ var unportableForms = []unportableForm{
 // linuxOnly lists the beginnings of paths whose code needn't run on macOS.
 var linuxOnly = []string{
 	"test/house/portable_test.go", // the bad examples
+	"test/argo/",                  // needs a network namespace
 	"test/node/",                  // runs in containers
 	"test/tools/wine.sh",
 }

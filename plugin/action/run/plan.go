@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/unchanged"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
@@ -90,6 +91,7 @@ func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) 
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(p.Plan, p.takeovers, settings.Prune)
 	charts.CheckFlux(ctx, p.Plan, p.takeovers, settings.AdoptApplied)
+	p.Plan.Findings.Add(preflight.CheckArgo(ctx, f.conn.client, charts.Commands, p.Plan, settings.AdoptApplied)...)
 	charts.NoteKeptRevisions(ctx, p.Plan)
 
 	// Look for mistakes of the user.

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -37,6 +39,7 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 			Unselected:       !f.conn.loaded.Selected[r.Manifest],
 			Authoritative:    r.AlwaysSync,
 			Project:          f.conn.loaded.Project(),
+			Kept:             listSkipped(r),
 			Refused:          preflight.ListDuplicates(r),
 			Hooks:            f.releases().HookRefs(r),
 			Releases:         f.releases().Keys(r),
@@ -52,6 +55,16 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 		in.Objects = append(slices.Clip(in.Objects), f.standIns[r.Manifest]...)
 	}
 	return nil
+}
+
+// listSkipped returns two names for each skipped object, since its kind may be unknown: with a namespace, and without.
+func listSkipped(r builder.Result) (refs []object.Ref) {
+	for _, o := range r.Skipped {
+		ref := o.Ref()
+		ref.Namespace = cmp.Or(ref.Namespace, o.DefaultNamespace, r.DefaultNamespace)
+		refs = append(refs, ref, object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name})
+	}
+	return refs
 }
 
 // dropUndeclared implements --validate=warn and --validate=ignore.

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // FieldVerdict is the result of the three-way comparison for one path (docs/reference/diff.md).
@@ -65,13 +66,13 @@ func (d Difference) IsForeign() bool {
 	return d.Verdict == VerdictDrift || d.Verdict == VerdictConflict
 }
 
-// OwnersToAdopt names the tools whose server-side applies own fields with a conflict.
+// OwnersToAdopt names the deploying tools that own fields with a conflict.
 // --adopt takes these fields over.
 func OwnersToAdopt(list []Difference) []string {
 	var out []string
 	for _, d := range list {
 		for _, a := range d.Authors {
-			if d.Verdict == VerdictConflict && a.IsServerSideTool() {
+			if d.Verdict == VerdictConflict && (a.IsServerSideTool() || a.Manager == kinds.ArgoManager) {
 				out = append(out, a.Manager)
 			}
 		}

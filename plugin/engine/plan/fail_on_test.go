@@ -34,7 +34,7 @@ func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
 
 func TestFailOnKnowsTheTypesOfRemarks(t *testing.T) {
 	assert.ElementsMatch(t, failon.ListNames(failon.ClassWarning, failon.ClassNote), []string{
-		TypeActiveFlux, TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure, TypeUnfinishedJob,
+		TypeActiveFlux, TypeActiveArgo, TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure, TypeUnfinishedJob,
 		TypeGeneratedValue, TypeOlderCommit, failon.HiddenTag,
 	})
 }

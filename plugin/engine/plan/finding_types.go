@@ -14,6 +14,7 @@ const (
 
 // The types of the remarks that are warnings. Each has a row in package failon.
 const (
+	TypeActiveArgo      = "active-argo"
 	TypeActiveFlux      = "active-flux"
 	TypeUndoneRollback  = "undone-rollback"
 	TypeUnfinishedJob   = "unfinished-job"

@@ -3,8 +3,11 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // maxConflictsNamed limits the fields in the description of a refusal.
@@ -52,9 +55,17 @@ func DescribeConflicts(list []Difference) string {
 		if countConflicts(list) > 1 {
 			separator = "\n"
 		}
-		owners += separator + "use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side"
+		owners += separator + cmp.Or(AdviseOnArgo(tools), "use --adopt to take over the fields that "+strings.Join(tools, " and ")+" applied server-side")
 	}
 	return "conflict" + owners
+}
+
+// AdviseOnArgo returns the steps for a conflict with Argo CD. It is empty if the results of OwnersToAdopt lack it.
+func AdviseOnArgo(tools []string) string {
+	if !slices.Contains(tools, kinds.ArgoManager) {
+		return ""
+	}
+	return "to leave Argo CD, annotate its Application with " + kinds.ArgoSkipAnnotation + "=true, and then use --adopt"
 }
 
 func countConflicts(list []Difference) (count int) {

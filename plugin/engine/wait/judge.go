@@ -154,6 +154,8 @@ func (j *judge) weighOperator(u *unstructured.Unstructured, verdict readiness.Ve
 		return plain
 	case verdict.IsPaused:
 		return j.weighPause(u, verdict)
+	case verdict.KnowsSpec && (j.isChanged || j.isBinding):
+		return verdict
 	case isUnanswered && plain.State == readiness.Ready && (verdict.State == readiness.Ready || j.planned.Live == nil):
 		return readiness.Silence()
 	case verdict.State == readiness.Ready:

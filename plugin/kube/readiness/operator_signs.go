@@ -193,13 +193,5 @@ func describeState(live *unstructured.Unstructured) string {
 			return describeCondition(c)
 		}
 	}
-	return cmp.Or(readMessage(status), describeSync(status))
-}
-
-// describeSync quotes the comparison of Argo CD. The result may be empty.
-func describeSync(status map[string]any) string {
-	if fields.TextAt(status, "sync", "status") == "" {
-		return ""
-	}
-	return readFieldSign(fields.MapAt(status, "sync"), "sync.", "status").text
+	return readMessage(status)
 }

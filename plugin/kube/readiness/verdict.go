@@ -36,6 +36,8 @@ type Verdict struct {
 	IsUnchecked bool
 	// IsAtWork is set for a general sign of active work. A run that has written the object waits for its end.
 	IsAtWork bool
+	// KnowsSpec is set if the rule can tell whether a status is about the current spec. A run needs no other answer then.
+	KnowsSpec bool
 	// LacksAddress is set with IsUnchecked for a Gateway that clients may be unable to reach.
 	LacksAddress bool
 	// EndsAfter, if it isn't 0, ends the wait once Condition has held for so long. Without IsUnchecked, the object fails.

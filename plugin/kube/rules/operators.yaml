@@ -40,29 +40,12 @@
 # These kinds get a status, although they have no status subresource.
 - answers: true
   resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: argoproj.io, kind: Application} # readiness.ArgoApplication judges it
   - apiGroupKindMatcher: {apiGroup: velero.io, kind: Backup}
   - apiGroupKindMatcher: {apiGroup: velero.io, kind: BackupStorageLocation}
   - apiGroupKindMatcher: {apiGroup: velero.io, kind: Restore}
   - apiGroupKindMatcher: {apiGroup: velero.io, kind: Schedule}
   - apiGroupKindMatcher: {apiGroup: networking.gke.io, kind: ManagedCertificate}
-
-# Argo CD. Its conditions have no status, and an application without objects is healthy. It compares again
-# after three minutes. Some applications stay out of sync after a successful operation.
-- resourceMatchers:
-  - apiGroupKindMatcher: {apiGroup: argoproj.io, kind: Application}
-  cel:
-    failed: >-
-      self.status.?conditions.orValue([]).exists(c, c.type.endsWith('Error')) ||
-      self.status.?health.status.orValue('') == 'Degraded' ||
-      self.status.sync.status != 'Synced' && self.status.operationState.phase in ['Failed', 'Error']
-    timeout: 5m
-    paused: >-
-      self.status.sync.status == 'OutOfSync' && self.status.health.status in ['Healthy', 'Missing'] &&
-      !has(self.operation) && !self.status.?conditions.orValue([]).exists(c, c.type.endsWith('Error')) &&
-      (!self.?spec.syncPolicy.automated.hasValue() || self.spec.syncPolicy.automated.?enabled.orValue(true) == false)
-    ready: >-
-      self.status.health.status == 'Healthy' && !has(self.operation) &&
-      (self.status.sync.status == 'Synced' || self.status.operationState.phase == 'Succeeded')
 
 # Argo Rollouts. An invalid spec may only lack a Service that the run creates later.
 - resourceMatchers:

@@ -258,15 +258,31 @@ func TestWordsAboutTheCurrentGenerationReplaceItsCounter(t *testing.T) {
 	assert.Equal(t, "Ready=False: no source", Judge{}.Decide(first).Reason)
 }
 
-func TestAutomatedApplicationIsAwaitedUntilItHasSynced(t *testing.T) {
-	const state = "spec: {syncPolicy: {automated: {}}}, status: {health: {status: Healthy}, sync: {status: OutOfSync}, "
-	for rest, want := range map[string]string{
-		"}":                                   "waits",
-		"operationState: {phase: Succeeded}}": "ready",
-		"operationState: {phase: Succeeded}}, operation: {sync: {}}": "waits",
-		"operationState: {phase: Failed}}":                           failsLate,
+func TestApplicationIsJudgedByItsCurrentSource(t *testing.T) {
+	const spec = "spec: {source: {path: new, directory: {recurse: false}}, syncPolicy: {automated: {}}}, "
+	sync := func(state, path string) string {
+		return "sync: {status: " + state + ", comparedTo: {source: {path: " + path + "}}}, "
+	}
+	operation := func(phase, path string) string {
+		return "operationState: {phase: " + phase + ", message: said, syncResult: {source: {path: " + path + "}}}"
+	}
+	const healthy = "health: {status: Healthy}, "
+	const degraded = "health: {status: Degraded}, resources: [{kind: Deployment, name: web, health: {status: Degraded}}], "
+	for _, c := range []struct{ status, want, quote string }{
+		{healthy + sync("Synced", "new") + operation("Succeeded", "new"), "ready", ""},
+		{healthy + sync("Synced", "old") + operation("Succeeded", "old"), "waits", "hasn't compared"},
+		{degraded + sync("Synced", "old") + operation("Failed", "old"), "waits", "hasn't compared"},
+		{healthy + sync("OutOfSync", "new") + operation("Succeeded", "old"), "paused", "sync window"},
+		{healthy + sync("OutOfSync", "new") + operation("Succeeded", "new"), "ready", ""},
+		{healthy + sync("OutOfSync", "new") + operation("Running", "new"), "waits", "said"},
+		{healthy + sync("Synced", "new") + operation("Failed", "new"), "failed", "said"},
+		{healthy + sync("Synced", "new") + operation("Failed", "old"), "ready", ""},
+		{degraded + sync("Synced", "new") + operation("Succeeded", "new"), failsLate, "Deployment web is Degraded"},
+		{healthy + sync("OutOfSync", "new") + "reconciledAt: '2027-01-01T10:00:00Z', operationState: {phase: Succeeded, finishedAt: '2027-01-01T10:00:05Z'}", "waits", ""},
 	} {
-		assert.Equal(t, want, summarizeVerdict(Judge{}.Decide(newCustom(t, "Application.argoproj.io", state+rest))), rest)
+		verdict := Judge{}.Decide(newCustom(t, "Application.argoproj.io", spec+"status: {"+c.status+"}"))
+		assert.Equal(t, c.want, summarizeVerdict(verdict), c.status)
+		assert.Contains(t, verdict.Reason, c.quote, c.status)
 	}
 }
 

@@ -46,5 +46,5 @@ func ReadinessRules(s Strategy, rules []WaitRule) []readiness.Rule {
 	if s.MinimumReplicas != nil {
 		out = append(out, readiness.MinimumAvailable(s.MinimumReplicas.Of))
 	}
-	return append(out, judgeByOperator)
+	return append(out, readiness.ArgoApplication, judgeByOperator)
 }

@@ -88,9 +88,9 @@ func listFluxClaims(flux map[string]any) (claims []object.Ref) {
 func isArgoFinalizer(name string) bool { return strings.HasPrefix(name, argoFinalizer) }
 
 func listArgoClaims(application map[string]any) (claims []object.Ref) {
-	for _, resource := range fields.MapsAt(fields.MapAt(application, "status"), "resources") {
-		if resource["kind"] == PersistentVolumeClaim.Kind {
-			claims = append(claims, NewClaimRef(fields.TextAt(resource, "namespace"), fields.TextAt(resource, "name")))
+	for _, ref := range ListArgoResources(application) {
+		if ref.GroupKind() == PersistentVolumeClaim {
+			claims = append(claims, ref)
 		}
 	}
 	return claims

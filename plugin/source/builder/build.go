@@ -83,6 +83,10 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	b.collected = &collected{unused: map[override.Item]string{}}
 	b.secretGenerators = &secretGenerators{}
 	set, err := t.build(ctx, b, m)
+	var skipped []object.Object
+	if !t.canSkipCharts { // the objects of such a type are those that Helm would apply
+		skipped = set.dropSkipped()
+	}
 	if b.HelmUpgrade == nil { // Helm applies the hooks of other tools
 		set.dropOtherEvents()
 	}
@@ -108,6 +112,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		EmptyFiles:       set.emptyFiles,
 		EmptyValues:      b.collected.empty,
 		Objects:          set.Objects,
+		Skipped:          skipped,
 		Warnings:         set.Warnings,
 		Rules:            set.rules,
 		Overrides:        append(b.collected.matched, b.Overrides.Vars.Items()...),

@@ -14,8 +14,10 @@ import (
 // maxNamedHooks limits the objects in the note about left-out hooks.
 const maxNamedHooks = 3
 
+const argoHookAnnotation = "argocd.argoproj.io/hook"
+
 // hookAnnotations make an object a hook for Helm, Argo CD, Kluctl or werf. Each has a list of events.
-var hookAnnotations = []string{helm.HookAnnotation, "argocd.argoproj.io/hook", "kluctl.io/hook", "werf.io/deploy-on"}
+var hookAnnotations = []string{helm.HookAnnotation, argoHookAnnotation, "kluctl.io/hook", "werf.io/deploy-on"}
 
 // otherEvents are the events of deletions, rollbacks, failures and tests, in lower case and without hyphens.
 var otherEvents = []string{
@@ -53,4 +55,20 @@ func (c *content) dropOtherEvents() {
 		Origin: hooks[0].Origin,
 		Text:   "these hooks for a deletion, a rollback, a failure or a test are left out, and never run: " + wording.List(refs, maxNamedHooks),
 	})
+}
+
+// dropSkipped leaves out the objects that Argo CD never applies, and returns them.
+func (c *content) dropSkipped() []object.Object {
+	isSkipped := func(o object.Object) bool {
+		return slices.Contains(strings.Split(strings.ReplaceAll(o.Annotation(argoHookAnnotation), " ", ""), ","), "Skip")
+	}
+	skipped := slice.Filter(c.Objects, isSkipped)
+	c.Objects = slice.Reject(c.Objects, isSkipped)
+	for _, o := range skipped {
+		c.Warnings = append(c.Warnings, object.Warning{
+			Origin: o.Origin,
+			Text:   o.Ref().String() + " has Argo CD's hook Skip, so it is neither applied nor pruned",
+		})
+	}
+	return skipped
 }

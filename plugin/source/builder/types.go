@@ -139,6 +139,8 @@ type Result struct {
 	EmptyValues []string
 	// Releases are the rendered charts with their hooks.
 	Releases []Release
+	// Skipped are the objects of the files that are neither applied nor pruned. Finish doesn't give them a namespace.
+	Skipped []object.Object
 	// OtherContexts are the releases of a helmfile that are left out because of their kubeContext.
 	OtherContexts []Release
 	// Text is printed after the manifest is applied. It is secret.
@@ -183,6 +185,7 @@ func (r Result) Disputes() error {
 // Add appends another part of the same manifest.
 func (r *Result) Add(part Result) {
 	r.Objects = append(r.Objects, part.Objects...)
+	r.Skipped = append(r.Skipped, part.Skipped...)
 	r.Warnings = append(r.Warnings, part.Warnings...)
 	r.Rules = r.Rules.With(part.Rules)
 	r.Releases = append(r.Releases, part.Releases...)

@@ -25,6 +25,7 @@ func prepareSteps() []step {
 		keepInjected,       // platforms add items to lists, and replace placeholders
 		keepAddedKeys,      // controllers add keys to a selector
 		acceptRespelled,    // controllers write 1h back as 1h0m0s
+		acceptArgoDefaults, // Argo CD removes defaults from an Application
 		leaveStatus,        // controllers decide a status without a subresource
 		revealStatus,       // a status in the files keeps or shows the live values
 		findIgnoredFields,  // rules exclude fields from the comparison

@@ -31,7 +31,7 @@ func DefaultAnnotations() Annotations {
 		"werf.io/resource-policy":         {"keep", "skip-delete"},
 		"werf.io/ownership":               {"anyone"},
 		fluxPrune:                         {"disabled"},
-		"argocd.argoproj.io/sync-options": {"prune=false", "delete=false"},
+		"argocd.argoproj.io/sync-options": {"prune=false", "delete=false", "prune=confirm", "delete=confirm"},
 	}}
 }
 

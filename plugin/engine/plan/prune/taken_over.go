@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -33,7 +34,8 @@ func ownerMarks() []ownerMark {
 		{field: "labels", key: state.PartOfLabel, tool: "another ApplySet"},
 		{field: "annotations", key: helm.ReleaseNameAnnotation, tool: "Helm"},
 		{field: "labels", key: "kapp.k14s.io/app", tool: "kapp"},
-		{field: "annotations", key: "argocd.argoproj.io/tracking-id", tool: "Argo CD", isSynced: true},
+		{field: "annotations", key: kinds.ArgoTrackingAnnotation, tool: "Argo CD", isSynced: true},
+		{field: "labels", key: kinds.ArgoTrackingLabel, tool: "Argo CD", isSynced: true},
 		{field: "labels", key: kustomize + "name", tool: "Flux", isSynced: true, namespaceKey: kustomize + "namespace"},
 		{field: "labels", key: helm.FluxNameLabel, tool: "Flux", isSynced: true, namespaceKey: helm.FluxNamespaceLabel},
 	}

@@ -82,6 +82,7 @@ func listChecks() []check {
 		{"lost-object", ClassWarning, StopOnWarning},
 		{"unfinished-job", ClassWarning, StopOnWarning},
 		{"active-flux", ClassWarning, StopOnWarning},
+		{"active-argo", ClassWarning, StopOnWarning},
 		{"helm-failure", ClassWarning, StopOnWarning},
 		{"older-commit", ClassNote, StopOnNote},
 		{HiddenTag, ClassNote, StopNever},
