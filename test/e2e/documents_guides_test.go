@@ -127,6 +127,11 @@ func guideReaders() map[string]reader {
 	return map[string]reader{
 		"docs/guides/migrate.md": {
 			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools, later: afterAdoption,
+			skip: map[string]string{
+				"kubectl annotate applications": "make test-argo runs it",
+				"kubectl patch applications":    "make test-argo runs it",
+				"kubectl delete applications":   "make test-argo runs it",
+			},
 			fill: []string{"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna"},
 		},
 		"docs/guides/charts.md": {

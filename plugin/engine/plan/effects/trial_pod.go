@@ -24,12 +24,13 @@ func (cv *clusterView) tryPod(ctx context.Context, c *view.Change, workload, own
 	return err
 }
 
-// tryNewPod tries the new template. Few webhooks read the owner of a Pod, so only a refusal is worth the round trip that
+// tryNewPod tries the new template. Few policies read the owner of a Pod, so only a refusal is worth the round trip that
 // finds the live one.
 func (cv *clusterView) tryNewPod(ctx context.Context, c *view.Change) error {
 	assumed := assumePodOwner(c)
 	err := cv.tryPod(ctx, c, c.After, assumed)
-	if err == nil || !strings.Contains(err.Error(), "webhook") {
+	isOfPolicy := err != nil && (strings.Contains(err.Error(), "webhook") || strings.Contains(err.Error(), "denied request"))
+	if !isOfPolicy {
 		return err
 	}
 	live := cv.findPodOwner(ctx, c)
