@@ -11,14 +11,13 @@ export GOWORK := off
 VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo dev$$(git describe --always --dirty --exclude '*' 2>/dev/null | sed 's/^/-/'))
 LDFLAGS := -s -w -X main.version=$(VERSION)
 
-GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-# The newest version that builds with Go 1.26.
-GORELEASER := github.com/goreleaser/goreleaser/v2@v2.16.0
+GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
+GORELEASER := github.com/goreleaser/goreleaser/v2@v2.20.7
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 KREW := sigs.k8s.io/krew/cmd/krew@v0.4.4
 VALIDATE_KREW := sigs.k8s.io/krew/cmd/validate-krew-manifest@v0.4.4
-GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.9.0
-DEADCODE := golang.org/x/tools/cmd/deadcode@v0.52.0
+GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+DEADCODE := golang.org/x/tools/cmd/deadcode@v0.54.0
 # The gofumpt of the golangci-lint above, so that the two agree.
 GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 

@@ -58,6 +58,9 @@ func describeAction(d facts.Difference) string {
 	if d.Type == facts.InDigest {
 		return "same tag, but ready Pod " + d.Name + " runs another digest"
 	}
+	if d.Type == facts.InDependency {
+		return d.Action + describeAuthor(d) + ", behind Service " + d.Service
+	}
 	return d.Action + describeAuthor(d)
 }
 

@@ -263,4 +263,4 @@ jobs:
       - *install
       - *login
       - run: |
-          kubectl-tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag
+          kubectl-tazuna diff -e prod --prune --keep-images --keep-set --fail-on added,hidden-tag

@@ -81,4 +81,4 @@ drift:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - kubectl-tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag
+    - kubectl-tazuna diff -e prod --prune --keep-images --keep-set --fail-on added,hidden-tag

@@ -84,6 +84,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	o.plan.Refresh = true
 	o.plan.Explain = true
 	o.plan.RemoveAdded = new(false)
+	o.plan.RestartsStale = new(false)
 	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
 		return err

@@ -131,6 +131,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	options.AddChangeNamespaceFlag(cmd, &o.plan)
 	options.AddOverrideFlags(cmd, &o.plan)
 	options.AddClusterOverrideFlags(cmd, &o.source)
+	options.AddKeepSetFlag(cmd, &o.source)
 	options.AddBaselineFlags(cmd, &o.against)
 	flags.For(cmd).BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences",
 		flags.Output, flags.NotInPlan, flags.InShortHelp("plan", "diff"))
@@ -164,13 +165,13 @@ func (o *diffOptions) Validate() error {
 	case o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "":
 		return fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
 	case o.reusesValues && o.from == "":
-		return errors.New("--reuse-values needs --from helm: records store no values, so repeat --values and --set")
+		return errors.New("--reuse-values needs --from helm: use --keep-set, and repeat --values")
 	case o.save != "" && (!o.selection.Empty() || o.against.IsSet()):
 		return errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
-	case o.against.IsSet() && (o.plan.RemoveAdded != nil || !o.plan.FailOn.IsOff()):
-		return errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + options.AgainstFlags)
-	case o.against.IsSet() && o.source.UsesDeployedImages():
-		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + options.AgainstFlags)
+	case o.against.IsSet() && (o.plan.RemoveAdded != nil || o.plan.RestartsStale != nil || !o.plan.FailOn.IsOff()):
+		return errors.New("--remove-added, --restart-stale and --fail-on need a cluster, so they can't be used with " + options.AgainstFlags)
+	case o.against.IsSet() && (o.source.UsesDeployedImages() || o.source.KeepSet):
+		return errors.New("--keep-images, --keep-set and --images-from need a cluster, so they can't be used with " + options.AgainstFlags)
 	}
 	return o.view.Validate()
 }

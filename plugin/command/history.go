@@ -187,6 +187,9 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 		return err
 	}
 	r.IsPast = true
+	for _, flag := range revision.Overrides {
+		r.Overrides = append(r.Overrides, report.Override{Flag: flag.Flag, Key: flag.Key, Image: flag.Image, Value: flag.Value})
+	}
 	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields
 	o.view.Heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
 	return o.view.Print(ctx, env, r)

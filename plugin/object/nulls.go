@@ -1,6 +1,6 @@
 package object
 
-import "sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+import "sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 // DropNulls returns a copy without keys whose value is null, because Kubernetes treats
 // null as a missing value. If nullable returns true for a path, null is a valid value

@@ -114,6 +114,8 @@ type Run struct {
 	HasFailedChanges bool `json:"failedChanges,omitempty"`
 	// OutdatedUIDs has the first digits of the recorded UIDs whose objects a run has begun to create again.
 	OutdatedUIDs []string `json:"outdatedUIDs,omitempty"`
+	// DueRestarts has the counts of ExpectRestart, by the first digits of the UID. Optional in format 5.
+	DueRestarts map[string]int `json:"dueRestarts,omitempty"`
 	// TypedNamespaces are the values of -n that successful runs had, and that no object used. Optional in format 5.
 	TypedNamespaces []string `json:"typedNamespaces,omitempty"`
 	// Format is currentFormat if the annotations about environments are up to date. Writers of formats 1 to 3

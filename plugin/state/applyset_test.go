@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 )
 
 func TestApplySetID(t *testing.T) {
@@ -16,7 +16,7 @@ func TestApplySetID(t *testing.T) {
 	// printf %s tazuna-state-nginx.tazuna.ConfigMap. | openssl dgst -sha256 -binary | basenc
 	// --base64url
 	assert.Equal(t, "applyset-W8J0CpRfbwo2nQRoo1aXHQ3FLKDG0nngEQmiCRbMI9E-v1", ApplySetID("tazuna-state-nginx", "tazuna"))
-	assert.Empty(t, validation.IsValidLabelValue(ApplySetID("tazuna-state-nginx", "tazuna")))
+	assert.Empty(t, content.IsLabelValue(ApplySetID("tazuna-state-nginx", "tazuna")))
 	assert.NotEqual(t, ApplySetID("a.b", "c"), ApplySetID("a", "b.c.ConfigMap"))
 }
 

@@ -42,6 +42,7 @@ type bodyEntry struct {
 	Environments []string        `json:"environments,omitempty"`
 	Owner        *string         `json:"owner,omitempty"`
 	Admitted     []Admitted      `json:"admitted,omitempty"`
+	KeyChanges   KeyChanges      `json:"keyChanges,omitempty"`
 	Hidden       []object.Path   `json:"hidden,omitempty"`
 	Outlines     mask.Outlines   `json:"outlines,omitempty"`
 	Body         json.RawMessage `json:"body,omitempty"`
@@ -121,6 +122,7 @@ func (b bodyEntry) entry(k Key) Entry {
 		RanBefore:       b.RanBefore,
 		environments:    b.Environments,
 		Admitted:        b.Admitted,
+		KeyChanges:      b.KeyChanges,
 		packed:          b.Body,
 	}
 }
@@ -197,6 +199,7 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 		Environments:    e.environments,
 		Owner:           e.owner,
 		Admitted:        e.Admitted,
+		KeyChanges:      e.KeyChanges,
 	}
 	switch {
 	case e.Body == nil:

@@ -61,6 +61,8 @@ type Entry struct {
 	// Admitted has the fields that the server stored with another value than was sent. Formats 1 and 2
 	// have none.
 	Admitted []Admitted
+	// KeyChanges tell which containers have old values. They are optional in format 5.
+	KeyChanges KeyChanges
 }
 
 // Admitted is a field that a webhook, a policy or the server itself rewrote during an apply. It has no

@@ -2,6 +2,9 @@ package state
 
 import "slices"
 
+// MaxOverrides limits Origin.Overrides, which is part of an annotation.
+const MaxOverrides = 100
+
 // ReplaceOverrides is for a run that has found all objects unchanged, although it lacks overrides of the last run.
 // Apart from the overrides, the record keeps its renderings. A final Save writes the change.
 func (s *Session) ReplaceOverrides(origin Origin, renderings []Rendering) {

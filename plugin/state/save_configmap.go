@@ -193,6 +193,7 @@ func (s *Session) newRun(result string) Run {
 		Origin:           s.origin,
 		Earlier:          s.record.LastRun.keepFor(s.origin),
 		HasFailedChanges: s.keepsFailedChanges(result),
+		DueRestarts:      s.listDueRestarts(result),
 	}
 }
 

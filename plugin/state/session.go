@@ -59,6 +59,8 @@ type Session struct {
 	hidesPasswords bool
 	// outdatedUIDs are the marks of ExpectNewUID.
 	outdatedUIDs []string
+	// dueRestarts are the marks of ExpectRestart.
+	dueRestarts map[string]int
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -38,6 +39,10 @@ func NewRevision(manifest string, r history.Revision) Revision {
 	r.Settings = history.Settings{}
 	r.FilesDigest = ""
 	r.Leftover = nil
+	r.Overrides = slices.Clone(r.Overrides)
+	for i := range r.Overrides {
+		r.Overrides[i].Reuse = history.Reuse{}
+	}
 	return Revision{Manifest: manifest, Revision: r}
 }
 
@@ -144,7 +149,7 @@ func (r Revision) Describe() []string {
 		add("Chart", joinTexts(", ", joinTexts(" ", chart.Name, chart.Version), withPrefix("app version ", chart.AppVersion), "release "+chart.Release))
 	}
 	for _, o := range r.Overrides {
-		add("Override", "--"+o.Flag+" "+joinTexts("=", o.Key, o.Image)+withPrefix(", from ", o.Source.String()))
+		add("Override", "--"+o.Flag+" "+formatOverride(o)+withPrefix(", from ", o.Source.String()))
 	}
 	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed",
 		c.Created, c.Updated, c.Deleted, c.Failed))
@@ -155,6 +160,18 @@ func (r Revision) Describe() []string {
 		lines[i] = printers.CleanCell(line)
 	}
 	return lines
+}
+
+// formatOverride spells a text of --set without quotes.
+func formatOverride(o history.Override) string {
+	text := string(o.Value)
+	if unquoted, err := strconv.Unquote(text); err == nil && o.Flag != override.FlagSetJSON && unquoted != "" {
+		text = unquoted
+	}
+	if o.Value == nil && (override.Item{Flag: o.Flag}).IsSet() {
+		return o.Key + " (value not stored)"
+	}
+	return joinTexts("=", o.Key, o.Image+text)
 }
 
 func formatTime(at time.Time) string {

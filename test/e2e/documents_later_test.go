@@ -22,7 +22,7 @@ export TAZUNA_DESTROY_EXECUTABLE=true
 `
 
 	afterProduction = `release() { kubectl tazuna apply -e prod --prune --atomic --fail-fast --yes "$@"; }
-nightly() { kubectl tazuna diff -e prod --prune --keep-images --fail-on added,hidden-tag; }
+nightly() { kubectl tazuna diff -e prod --prune --keep-images --keep-set --fail-on added,hidden-tag; }
 web=registry.example.com/shop/web
 live web:1.4.2-fix deployment/web
 

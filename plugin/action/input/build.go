@@ -37,6 +37,8 @@ type BuildOptions struct {
 	HideValues  func(values map[string]any)
 	// Images has more arguments of --image for each manifest. Those of the source take precedence.
 	Images map[string]override.Images
+	// Values replace the overrides of the source for the charts of some manifests.
+	Values map[string]override.Values
 	// NeedsOtherCharts decides from the selected manifests whether the charts of the others are rendered. If it is
 	// nil, they are. A chart that may hold rules is rendered anyway.
 	NeedsOtherCharts func(selected []builder.Result) bool

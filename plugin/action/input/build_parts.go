@@ -42,6 +42,9 @@ func (l *Loaded) buildPart(ctx context.Context, b builder.Builder, o BuildOption
 	b.Namespace = cmp.Or(o.Namespaces[m.Name], b.Namespace)
 	b.Overrides = l.selectOverrides(m.Name)
 	b.Overrides.Images = slices.Concat(b.Overrides.Images, o.Images[m.Name])
+	if values, isKept := o.Values[m.Name]; isKept {
+		b.Overrides.Values = values
+	}
 	b.HelmUpgrade = o.HelmUpgrade
 	b.HideValues = o.HideValues
 	if o.History != nil {

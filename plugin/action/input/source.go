@@ -124,6 +124,8 @@ type Source struct {
 	// Without KeepImages, the tazuna.yaml decides.
 	KeepImages *bool
 	ImagesFrom string
+	// KeepSet adds the deployed values of --set and its variants.
+	KeepSet bool
 
 	// isBaseline marks the old side of a comparison.
 	isBaseline bool

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/inspect/helmrecords"
@@ -65,7 +65,7 @@ func (r *Set) openReleases(ctx context.Context, words []string) (*helmrecords.So
 	namespaces := sets.New[string]()
 	for _, word := range words {
 		name, namespace, _ := strings.Cut(word, "/")
-		if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
+		if name == "" || len(content.IsLabelValue(name)) > 0 {
 			return nil, fmt.Errorf("wanted the name of a Helm release, found %q", word)
 		}
 		contradictsFlag := namespace != "" && r.namespace != "" && namespace != r.namespace

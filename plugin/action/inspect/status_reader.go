@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/warnings"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // surveyTimeout limits the search for warnings.
@@ -63,7 +64,8 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) s
 	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), sets.List(namespaces))
 	limited, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	result := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start}.Find(limited, subjects)
+	finder := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start, KeyChanges: r.listKeyChanges()}
+	result := finder.Find(limited, subjects)
 	// In a large cluster, a watch repeats these lists less often.
 	pause := min(10*r.Loader.Clock.Since(start), 2*surveyTimeout)
 	r.warningsCache = warningsCache{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}
@@ -93,4 +95,16 @@ func (r *Set) addWarnings(o *facts.ObjectStatus, commands cause.Commands) {
 		o.Details = found[0].Details
 		o.Next = o.Warnings[0].Next
 	}
+}
+
+func (r *Set) listKeyChanges() map[object.Ref]state.KeyChanges {
+	all := map[object.Ref]state.KeyChanges{}
+	for _, rec := range r.lastRead {
+		for _, e := range rec.Entries {
+			if len(e.KeyChanges) > 0 {
+				all[e.Key.Ref()] = e.KeyChanges
+			}
+		}
+	}
+	return all
 }

@@ -31,7 +31,8 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {
 		if m.Record != nil && (m.Repair.IsNeeded() || p.HasChanges(m.Name)) { // otherwise the files now have the same values
-			p.Findings.Add(f.compareOverrides(m, f.listUnsettledOverrides(ctx, m.Record)...).WarnAboutDropped()...)
+			excused := slices.Concat(f.listUnsettledOverrides(ctx, m.Record), f.kept.dropped[m.Name])
+			p.Findings.Add(f.compareOverrides(m, excused...).WarnAboutDropped()...)
 		}
 	}
 	p.Findings.Add(namespaces.Warn()...)

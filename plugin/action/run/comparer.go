@@ -7,6 +7,7 @@ func (compared *objectPlan) newRestoringPolicy() planner.Policy {
 	policy := compared.conn.undo.Plan
 	policy.Refresh = true
 	policy.Restores = true
+	policy.RestartsStale = compared.result.Planner.RestartsStale
 	policy.RecreateRuns = compared.result.Planner.RecreateRuns
 	return policy
 }
@@ -17,6 +18,7 @@ func (compared *objectPlan) newComparer() planner.Planner {
 	policy := compared.newRestoringPolicy()
 	policy.Rules = used.Rules
 	policy.RemoveAdded = used.RemoveAdded
+	policy.RestartsStale = nil
 	policy.IsPreview = used.IsPreview
 	return planner.Planner{
 		Cluster:     used.Cluster,

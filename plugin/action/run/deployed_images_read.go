@@ -156,7 +156,7 @@ func (conn *connection) readOverrides(
 	byManifest := map[string]images.Overrides{}
 	for i, name := range names {
 		if failed[i] != nil && conn.isSelected(name) {
-			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
+			return nil, fmt.Errorf("find the deployed overrides of manifest %s: %w", name, failed[i])
 		}
 		byManifest[name] = found[i]
 	}

@@ -65,7 +65,7 @@ func (f *builtFiles) ensureHashKeyForFiles(ctx context.Context, compared *object
 		return err
 	}
 	hasHooks := f.releases().HasHooksToHash()
-	hasValues := len(f.conn.loaded.Overrides.Values.Items())+len(f.conn.loaded.Overrides.Vars) > 0 || f.set.liveSecrets != nil
+	hasValues := len(f.conn.loaded.Overrides.Values.Items())+len(f.conn.loaded.Overrides.Vars) > 0 || f.set.liveSecrets != nil || len(f.kept.built) > 0
 	if len(f.set.hasher.Key) > 0 || (!hasHooks && !hasValues) {
 		return nil
 	}

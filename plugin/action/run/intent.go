@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
@@ -36,6 +37,7 @@ func (compared *objectPlan) newIntent(m plan.Manifest) journal.Intent {
 	}
 	it := journal.NewIntent(compared.Plan, m, record, compared.set.hasher)
 	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
+	it.Revision.Settings.RestartsStale = ptr.Deref(policy.RestartsStale, false)
 	it.Revision.Settings.RanBefore = rollback.ListJobMarks(compared.Plan, m)
 	it.HasProvider = in.Authoritative
 	return it

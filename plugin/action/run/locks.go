@@ -199,14 +199,17 @@ func replaceProposal(
 	return first.Plan, p.reviewAgain(ctx)
 }
 
-// expectNewUIDs tells the records which of their objects a plan creates again. It may do so with a deleted current
-// holder.
-func (l locks) expectNewUIDs(p *plan.Plan) {
+// expectWrites tells the records which of their objects a plan restarts or creates again. It may create a deleted
+// current holder again.
+func (l locks) expectWrites(p *plan.Plan) {
 	for _, o := range p.Objects {
 		session := l[o.Manifest]
 		mayReturn := o.Op == plan.OpDelete && o.Handover.IsCurrentHolder
 		if session != nil && (o.Op == plan.OpCreate || o.Op == plan.OpReplace || mayReturn) {
 			session.ExpectNewUID(o.Ref)
+		}
+		if session != nil && o.Restart.Count > 0 {
+			session.ExpectRestart(string(o.UID), o.Restart.Count)
 		}
 	}
 }

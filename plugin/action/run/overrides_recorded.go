@@ -18,7 +18,9 @@ const maxOverridesInText = 5
 
 // listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
 func (f *builtFiles) listOverrides(manifest string) []override.Item {
-	return slices.DeleteFunc(append(f.images.listItems(manifest), f.conn.loaded.Overrides.Items()...), func(item override.Item) bool {
+	given := f.conn.loaded.Overrides
+	given.Values = f.listValues(manifest)
+	return slices.DeleteFunc(append(f.images.listItems(manifest), given.Items()...), func(item override.Item) bool {
 		return !slices.ContainsFunc(f.results, func(r builder.Result) bool {
 			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
 		})
@@ -36,6 +38,11 @@ func (f *builtFiles) describeOverrides(manifest string) (all []history.Override)
 			o.Hash = item.Hash(f.set.hasher.Key)
 		}
 		all = append(all, o)
+	}
+	for _, r := range f.results {
+		if r.Manifest == manifest {
+			f.addValues(r, all)
+		}
 	}
 	return all
 }

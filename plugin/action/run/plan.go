@@ -112,6 +112,9 @@ func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
 	}
 	policy.CanDropUndeclared = !policy.OnlyAdopts && !f.conn.loaded.File.IsBuiltIn
 	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(f.conn.loaded.File.Tazuna.Spec.RemoveAdded))
+	if !policy.OnlyAdopts && !f.conn.loaded.File.IsBuiltIn {
+		policy.RestartsStale = cmp.Or(policy.RestartsStale, new(f.conn.loaded.File.Tazuna.Spec.RestartStale))
+	}
 	policy.RecreateRuns = policy.RecreateRuns || f.conn.loaded.File.RecreatesRuns
 	if policy.Prune {
 		policy.Unpruned = f.explainNoPruning(policy.ChangeNamespace)

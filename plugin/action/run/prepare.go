@@ -39,6 +39,7 @@ type builtFiles struct {
 	// saved may be nil.
 	saved    *SavedPlan
 	images   deployedImages
+	kept     keptValues
 	upgrades releases.Upgrades
 	// changesNamespace is set by --change-namespace.
 	changesNamespace bool
@@ -127,6 +128,7 @@ func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 	if err := f.makeInputs(ctx, b.started); err != nil {
 		return err
 	}
+	f.set.remarks.Add(f.describeKeptValues()...)
 	f.set.setOwnLabels()
 	if b.willPlan {
 		f.readUndoneAhead(ctx)
@@ -221,17 +223,22 @@ func (f *builtFiles) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	values, err := f.findValues(ctx)
+	if err != nil {
+		return err
+	}
 	options := input.BuildOptions{
 		Client:     f.conn.client,
 		Namespaces: f.conn.targets.listNamespaces(),
 		History:    f.releases().History,
 		Images:     deployed,
+		Values:     values,
 
 		NeedsOtherCharts: f.needsOtherCharts,
 	}
 	built, err := f.conn.loader.Build(ctx, f.conn.loaded, options)
 	if err != nil {
-		return err
+		return f.explainFailedBuild(err)
 	}
 	f.results = built.Results
 	f.set.rules = &built.Rules

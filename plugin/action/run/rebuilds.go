@@ -22,6 +22,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 	}
 	err = f.rebuildFor(ctx,
 		f.correctTargets,   // -n doesn't apply to the files, or they continue a record of another name
+		f.dropKeptValues,   // the chart no longer uses a key of --keep-set
 		f.upgradeForImages, // --image names an image that a chart only renders for an upgrade
 		f.completeImages,   // a workload gets the deployed image of another manifest
 	)

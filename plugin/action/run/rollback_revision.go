@@ -143,6 +143,9 @@ func planSteps(
 	var remarks plan.Findings
 	config := set.rules.With(joinRules(steps, &remarks))
 	policy.RecreateRuns = !slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.To.Settings.RecreateRuns })
+	if slices.ContainsFunc(destinations, func(d rollback.Destination) bool { return d.Revision.Settings.RestartsStale }) {
+		policy.RestartsStale = new(true)
+	}
 	restorer := restorePlanner{
 		destination: rollback.Join(destinations),
 		rules:       &config,

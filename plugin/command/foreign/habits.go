@@ -80,7 +80,7 @@ var habits = []habit{
 	{"--version", "--chart-version", ""},
 	{"--devel", "--chart-version", `use --chart-version ">=0.0.0-0"`},
 	{"--var-file", "--var", "use vars of an environment, --var NAME=VALUE, or --values for a chart"},
-	{"--reuse-values --reset-then-reuse-values", "--values", "there is no equivalent: values aren't stored, so repeat --values and --set"},
+	{"--reuse-values --reset-then-reuse-values", "--keep-set", "use --keep-set, and repeat --values"},
 	{"--reset-values", "--values", "remove it, because every run starts from the chart's values"},
 	{"--include-crds", "--chart", "remove it, because crds/ is included unless you use --skip-crds"},
 	{"--post-renderer --post-renderer-args", "--chart", "use the block kustomize of the manifest in a tazuna.yaml"},

@@ -19,6 +19,9 @@ const (
 // AddOverrideFlags adds the flags that override settings of a tazuna.yaml.
 func AddOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 	AddRemoveAddedFlag(cmd, o, " (default spec.removeAdded)")
+	flags.For(cmd).Var(OptionalBool{&o.RestartsStale}, "restart-stale",
+		"Restart the workloads that read a changed ConfigMap or Secret (default spec.restartStale)",
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	AddFailOnFlag(cmd, &o.FailOn, ". The values add to spec.failOn, and to the default of apply: all warnings except restart, and older-commit. "+
 		"none turns both off")
 }
@@ -34,7 +37,7 @@ func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 func AddFailOnFlag(cmd *cobra.Command, list *failon.List, defaultText string) {
 	flags.For(cmd).Var(FailOnValue{list, failon.ListWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
 		"warning (any warning), drift (overwritten live changes), added (fields that people added), "+
-		"older-commit (files older than the deployed ones), hidden-tag (a changed image that --keep-images ignores). "+
+		"older-commit (files older than the deployed ones), hidden-tag (a change of the files that --keep-images or --keep-set ignores). "+
 		"You can also name a type of warning or note: "+strings.Join(failon.ListNames(failon.ClassEffect, failon.ClassWarning), ", ")+
 		". To accept one check and keep the others, write it like --fail-on=-data or --fail-on=-drift"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),

@@ -106,6 +106,13 @@ func AddClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
+// AddKeepSetFlag adds --keep-set.
+func AddKeepSetFlag(cmd *cobra.Command, s *input.Source) {
+	flags.For(cmd).BoolVar(&s.KeepSet, "keep-set", false,
+		"Use the deployed values of --set and its variants again. The flags of this run win",
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
+}
+
 // AddKeepImagesFlag adds --keep-images.
 func AddKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
 	return flags.For(cmd).Var(OptionalBool{&s.KeepImages}, keepImagesFlag,

@@ -19,6 +19,7 @@ func (o *Options) AddApplyFlags(cmd *cobra.Command) {
 	o.applyCommand = cmd
 	options.AddSourceFlags(cmd, &o.Run.Source)
 	options.AddClusterOverrideFlags(cmd, &o.Run.Source)
+	options.AddKeepSetFlag(cmd, &o.Run.Source)
 	o.View.AddFlags(cmd)
 	options.AddPlanFlags(cmd, &o.Run.Plan)
 	options.AddOverrideFlags(cmd, &o.Run.Plan)

@@ -116,7 +116,7 @@ func (d *display) describeUnchanged(r *run.Result) string {
 		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match %s. To go further back, use --to.",
 			r.Destination)
 	case r.Plan.Findings.HasHiddenTag():
-		return "Nothing was written. A changed image of the files is not deployed: see above."
+		return "Nothing was written. A change of the files is not deployed: see above."
 	case left > 0:
 		return fmt.Sprintf("Nothing to do: the objects of the files are up to date. %s left over: see above.",
 			wording.Count(left, "object"))

@@ -337,6 +337,7 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 		InputKey:        r.proof(o, live),
 		Admitted:        o.Past.Admitted,
 		JobEnd:          findJobEnd(o, &u),
+		KeyChanges:      listKeyChanges(r.records[o.Manifest], r.exec.Hasher, o, &u),
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

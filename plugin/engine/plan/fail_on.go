@@ -14,7 +14,11 @@ const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
 
 // ListAccepted returns the types in the AcceptAnnotation of an object.
 func ListAccepted(body map[string]any) []string {
-	text := fields.TextAt(body, "metadata", "annotations", AcceptAnnotation)
+	return SplitList(fields.TextAt(body, "metadata", "annotations", AcceptAnnotation))
+}
+
+// SplitList returns the words of an annotation, which commas or spaces separate.
+func SplitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 

@@ -233,7 +233,7 @@ func (list Findings) Count(findingType string) int {
 	return len(slice.Filter(list, func(f Finding) bool { return f.Type == findingType }))
 }
 
-// HasHiddenTag reports whether the run ignores a changed image of the files.
+// HasHiddenTag reports whether the run ignores a changed image or value of the files.
 func (list Findings) HasHiddenTag() bool {
 	return slices.ContainsFunc(list, func(f Finding) bool { return f.FailOnName == failon.HiddenTag })
 }

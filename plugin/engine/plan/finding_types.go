@@ -39,6 +39,7 @@ const (
 	TypeHistory         = "history"
 	TypeHook            = "hook"
 	TypeImage           = "image"
+	TypeKeptSet         = "kept-set"
 	TypeInput           = "input"
 	TypeLock            = "lock"
 	TypeOrder           = "order"

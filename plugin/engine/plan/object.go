@@ -5,7 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
@@ -82,6 +82,7 @@ type Object struct {
 	Loss      Loss
 	Handover  Handover
 	Hook      Hook
+	Restart   Restart
 }
 
 // Contents are the PVCs of a Namespace, or the objects of a CustomResourceDefinition.

@@ -63,6 +63,8 @@ type Plan struct {
 	Operation string
 	// FailOn names the findings that stop the run.
 	FailOn failon.List
+	// RestartsStale is the value of --restart-stale. It is nil if the command lacks that flag.
+	RestartsStale *bool
 	// Rules are the rules used for planning. They may be nil.
 	Rules *rules.Config
 	// Masker is that of the run, with the secret values of the planned objects.

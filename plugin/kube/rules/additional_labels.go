@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -40,11 +40,11 @@ func (r *reader) labels(n *yamlio.Node, at string) map[string]string {
 	labels := map[string]string{}
 	pairs, _ := r.Pairs(n, at)
 	for _, p := range pairs {
-		if problems := validation.IsQualifiedName(p.Key.Value); len(problems) > 0 {
+		if problems := content.IsLabelKey(p.Key.Value); len(problems) > 0 {
 			r.Found(p.Key, at, "%q is not a valid label key: %s", p.Key.Value, strings.Join(problems, "; "))
 		}
 		value := r.Text(p.Value, yamlio.Join(at, p.Key.Value))
-		if problems := validation.IsValidLabelValue(value); len(problems) > 0 {
+		if problems := content.IsLabelValue(value); len(problems) > 0 {
 			r.Found(p.Value, yamlio.Join(at, p.Key.Value), "invalid label value: %s", strings.Join(problems, "; "))
 		}
 		labels[p.Key.Value] = value

@@ -3,7 +3,7 @@ package fields
 import (
 	"slices"
 
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 )
 
 // Edit sets the value at a path. It removes the value if To isn't OK.

@@ -1,8 +1,8 @@
 package fields
 
 import (
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
-	smdvalue "sigs.k8s.io/structured-merge-diff/v6/value"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
+	smdvalue "sigs.k8s.io/structured-merge-diff/v7/value"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )

@@ -3,7 +3,7 @@ package fields
 import (
 	"slices"
 
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 )
 
 // Tree stores values by path. Finding the values above or below a path doesn't depend on the number

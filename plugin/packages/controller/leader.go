@@ -9,9 +9,9 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 )
@@ -34,7 +34,7 @@ const maxRenewalGap = time.Minute
 func leaseLabels(version, pod string) map[string]string {
 	labels := map[string]string{partOfLabel: partOf}
 	for name, value := range map[string]string{versionLabel: version, podLabel: pod} {
-		if value != "" && len(validation.IsValidLabelValue(value)) == 0 {
+		if value != "" && len(content.IsLabelValue(value)) == 0 {
 			labels[name] = value
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -155,7 +156,7 @@ func (o Options) Validate() error {
 		}
 	}
 	for name := range o.Annotations {
-		reasons := validation.IsQualifiedName(strings.ToLower(name))
+		reasons := content.IsLabelKey(strings.ToLower(name))
 		if len(reasons) > 0 {
 			return fmt.Errorf("--pod-annotation %q: %s", name, reasons[0])
 		}

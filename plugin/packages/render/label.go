@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -35,7 +35,7 @@ func Labels(packageName string, i Instance, maintenance bool) (map[string]string
 		labels[MaintenanceLabel] = ""
 	}
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		reasons := validation.IsValidLabelValue(labels[key])
+		reasons := content.IsLabelValue(labels[key])
 		if len(reasons) > 0 {
 			return nil, fmt.Errorf("label %s: %q: %s", key, labels[key], strings.Join(reasons, "; "))
 		}

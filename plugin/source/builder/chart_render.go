@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -105,6 +106,9 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.OverriddenKeys = overriddenKeys
 	of.ValuesOfFiles = fromFiles
 	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
+	withoutFlags := request
+	withoutFlags.Values = fromFiles
+	of.FindValuesWithoutFlags = sync.OnceValues(func() (map[string]any, error) { return c.FindFinalValues(withoutFlags) })
 	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues, FromFiles: fromFiles})
 	return all, nil
 }

@@ -24,6 +24,7 @@ spec:
   project: shop
   recordNamespace: shop
   removeAdded: true
+  restartStale: true
   secretHistory: false
   keepImages: true
   failOn: [added]

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 )
 
 // FindInSecrets returns what the password rule must know about the Secrets of the results, including those that are hooks.
@@ -14,6 +15,11 @@ func FindInSecrets(results []Result) *mask.Secrets {
 		bodies = append(bodies, listBodies(r.Objects, r.Releases)...)
 	}
 	return mask.FindInManifest(bodies)
+}
+
+// NewFlagJudge returns the judge for the values that a manifest was built with.
+func (r Result) NewFlagJudge(values override.Values) mask.FlagJudge {
+	return mask.NewFlagJudge(values.Merged(), listBodies(r.Objects, r.Releases), r.Secrets)
 }
 
 // findSecrets returns the value of Result.Secrets.

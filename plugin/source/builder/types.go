@@ -239,6 +239,8 @@ type Release struct {
 	OverriddenKeys map[string][]string
 	// FindFinalValues returns Values merged over the defaults of the chart. It is nil if Values is.
 	FindFinalValues func() (map[string]any, error)
+	// FindValuesWithoutFlags is FindFinalValues for ValuesOfFiles.
+	FindValuesWithoutFlags func() (map[string]any, error)
 	// Unanswered are sentences about questions of the chart that the cluster couldn't
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.

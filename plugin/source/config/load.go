@@ -7,7 +7,7 @@ import (
 	"strings"
 	"text/template"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
@@ -223,6 +223,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		d.rootField("recordNamespace", func(v *yamlio.Node, at string) { s.RecordNamespace = d.namespace(v, at) }),
 		{Key: "rules", Read: d.rules},
 		{Key: "removeAdded", Read: d.removeAdded},
+		{Key: "restartStale", Read: d.restartStale},
 		{Key: "secretHistory", Read: d.secretHistory},
 		{Key: "keepImages", Read: d.keepImages},
 		{Key: "failOn", Read: d.failOn},
@@ -236,7 +237,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 // the same cluster.
 func (d *document) project(n *yamlio.Node, at string) {
 	name := d.Text(n, at)
-	problems := validation.IsValidLabelValue(name)
+	problems := content.IsLabelValue(name)
 	if len(problems) > 0 {
 		d.Found(n, at, "%s isn't a valid label value: %s", strconv.Quote(name), strings.Join(problems, "; "))
 		return

@@ -22,6 +22,11 @@ func (d *document) removeAdded(n *yamlio.Node, at string) {
 	d.setForRun(n, at, func(spec *Spec) { spec.RemoveAdded = remove })
 }
 
+func (d *document) restartStale(n *yamlio.Node, at string) {
+	restarts := d.Bool(n, at)
+	d.setForRun(n, at, func(spec *Spec) { spec.RestartStale = restarts })
+}
+
 func (d *document) secretHistory(n *yamlio.Node, at string) {
 	keeps := d.Bool(n, at)
 	d.setForRun(n, at, func(spec *Spec) { spec.SecretHistory = &keeps })

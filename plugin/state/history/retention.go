@@ -26,6 +26,7 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 	}
 	h.dropExposedHooks()
 	hider := h.newHider()
+	h.dropExposedValues(hider)
 	encoded := h.encoded
 	for withSpares := true; ; withSpares = false {
 		d := document{

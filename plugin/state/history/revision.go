@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -82,7 +83,7 @@ type Chart struct {
 	RollbackHooks []string `json:"rollbackHooks,omitempty"`
 }
 
-// Override is one image of --image, one file of --values, or one key of --set or --set-string.
+// Override is one image of --image, one file of --values, or one key of --set or one of its variants.
 type Override struct {
 	Flag string `json:"flag"`
 	// Key is the name of the image, the path of the file, or the key of the value.
@@ -90,11 +91,24 @@ type Override struct {
 	Image string `json:"image,omitempty"`
 	// Hash is a keyed hash of the value or of the file. It is empty if the run couldn't read the cluster's hash key.
 	Hash string `json:"hash,omitempty"`
+	// Value is that of a key, if it may be stored. It is optional in format 5, as is Reuse.
+	Value json.RawMessage `json:"value,omitempty"`
+	Reuse Reuse           `json:"reuse,omitzero"`
 	// Source is zero if the user has typed the flag.
 	Source ImageSource `json:"source,omitzero"`
 }
 
-// ImageSource is the revision from which a run has taken an image. Environment is empty for --keep-images.
+// Reuse has the facts about a key that only --keep-set needs.
+type Reuse struct {
+	// Replaces is that of override.Kept.
+	Replaces string `json:"replaces,omitempty"`
+	// OfFiles is a keyed hash of the value that the files had when the key was set.
+	OfFiles string `json:"ofFiles,omitempty"`
+	// ShownIn is the object that has the value unmasked. It is zero for a boolean or a short number.
+	ShownIn object.Ref `json:"shownIn,omitzero"`
+}
+
+// ImageSource is the revision from which a run has taken an image or a value. Environment is only set by --images-from.
 type ImageSource struct {
 	Environment string `json:"environment,omitempty"`
 	Revision    int    `json:"revision"`
@@ -133,6 +147,8 @@ type Settings struct {
 	Rules string `json:"rules,omitempty"`
 	// RecreateRuns is set if the run recreated changed Jobs, as runs of a tazuna.yaml do.
 	RecreateRuns bool `json:"recreateRuns,omitempty"`
+	// RestartsStale is set if the run had --restart-stale. It is optional in format 5.
+	RestartsStale bool `json:"restartsStale,omitempty"`
 	// IsAnnounced is set if the run marks its record as running before it writes an object. Such a run also
 	// notes which objects became ready.
 	IsAnnounced bool `json:"announced,omitempty"`

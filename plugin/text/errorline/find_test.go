@@ -76,6 +76,8 @@ func TestErrorThatEndedTheProgramWins(t *testing.T) {
 		"farewell of klog":          "→I0301 10:00:00.0 1 main.go:9] lost the lease\nF0301 10:00:00.1 1 main.go:12] exiting",
 		"farewell with a reason":    "start\n→Exiting: the licence has expired",
 		"farewell with an error":    "start\n→level=error msg=exiting err=\"no licence\"",
+		"giving up":                 "→WARN cannot read the queue: NOAUTH Authentication required.\nERROR giving up after 4 tries",
+		"giving up with a reason":   "start\n→ERROR giving up: no route to host",
 		"only a farewell":           "→Exiting",
 		"only the rest of a stack":  stack + "→" + stack,
 		"old error, silent end":     "ERROR cache is cold\n" + work + "→GET /last 200",

@@ -1,8 +1,9 @@
-// Package images finds the overrides of --image that are deployed, for --keep-images and --images-from. It also
-// finds the images that a rollback has removed.
+// Package images finds the overrides of --image that are deployed, for --keep-images and --images-from, and those
+// of --set, for --keep-set. It also finds the images that a rollback has removed.
 //
 //	read.go         a record → its history and its live images
 //	deployed.go     these → the deployed override for each name
+//	values.go       a history → the deployed value of each key of --set
 //	choose.go       these and the flags → the images of a build, and the reasons to refuse it
 //	inherit.go      the records and the build of a file → the overrides that new workloads get from other manifests
 //	hidden.go       a kept override → the changed images of the files that it hides

@@ -26,6 +26,10 @@ import (
 type Overrides struct {
 	// ByName has each name that had an override.
 	ByName map[string]Deployed
+	// Values has the keys of --set and its variants, sorted.
+	Values []Value
+	// ValuesFiles has the paths of --values in the same revision.
+	ValuesFiles []string
 	// Result is that of the last run, or of the good revision that is live again after it.
 	Result history.Result
 	// ReadErr is set if further names may have an override.
@@ -59,6 +63,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 		all = slice.Filter(all, func(r revision) bool { return r.Number <= good.Number })
 	}
 	found.last = all[len(all)-1]
+	all.readValues(rec, &found)
 	if found.last.Imported != history.FromRecord {
 		found.ReadErr = nil
 	}
@@ -94,6 +99,9 @@ func describeRecord(rec *state.Record, reasonErr error) Overrides {
 		item := override.ParseName(name)
 		if item.Flag == override.FlagImage {
 			found.ByName[item.Key] = Deployed{ReadErr: reasonErr}
+		}
+		if item.IsSet() {
+			found.Values = append(found.Values, Value{Override: history.Override{Flag: item.Flag, Key: item.Key}, ReadErr: reasonErr})
 		}
 	}
 	return found

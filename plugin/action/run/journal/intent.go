@@ -9,9 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// maxRecordedOverrides limits the size of the record's annotation.
-const maxRecordedOverrides = 100
-
 // Intent is the description that a run stores for one manifest, before it writes an object.
 type Intent struct {
 	Record   state.RunInfo
@@ -91,7 +88,7 @@ func (it *Intent) NewOrigin() state.Origin {
 		Commit:      it.Revision.Commit,
 		Uncommitted: it.Revision.Uncommitted,
 		CommitTime:  it.Revision.Settings.CommitTime,
-		Overrides:   names[:min(len(names), maxRecordedOverrides)],
+		Overrides:   names[:min(len(names), state.MaxOverrides)],
 	}
 }
 

@@ -104,5 +104,8 @@ func (d droppedOverrides) String() string {
 	if slices.ContainsFunc(d.names, isImage) {
 		text += ". To keep the deployed images, use --keep-images"
 	}
+	if slices.ContainsFunc(d.names, func(name string) bool { return override.ParseName(name).IsSet() }) {
+		text += ". To keep the deployed values of --set, use --keep-set"
+	}
 	return text
 }

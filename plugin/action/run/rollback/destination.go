@@ -95,6 +95,9 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 		revision.Settings.Rules = now.Rules
 		revision.Settings.RecreateRuns = now.RecreateRuns
 	}
+	revision.Settings.RestartsStale = slices.ContainsFunc(timeline, func(r history.Revision) bool {
+		return r.Number >= number && r.Settings.RestartsStale
+	})
 	revision.Settings.Renderings = timeline.RestoreRenderings(revision, rec)
 	return Destination{
 		Name:        fmt.Sprintf("revision %d", number),

@@ -54,7 +54,7 @@ func (s *search) findBaseline() baseline {
 		b.since = s.Past.at(Past{revisions: s.Past.revisions[:ready+1]}.findChange(s.readTemplate)).Time
 	}
 	b.edits = slice.Reject(edits, func(e item) bool {
-		return e.Path == restartPath || (!e.Time.IsZero() && e.Time.Before(b.since))
+		return e.Path == restartPath || e.Path == restartsPath || (!e.Time.IsZero() && e.Time.Before(b.since))
 	})
 	return b
 }

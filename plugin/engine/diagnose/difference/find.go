@@ -104,7 +104,7 @@ func (f Finder) Find(ctx context.Context, recorded *unstructured.Unstructured, c
 	}
 	b := s.findBaseline()
 	items := slices.Concat(s.compareDigests(), s.compareReleases(b), b.edits,
-		s.compareSettings(ctx, b), s.compareAccess(ctx, b), s.compareObjects(ctx, b), s.comparePod(ctx))
+		s.compareSettings(ctx, b), s.compareAccess(ctx, b), s.compareObjects(ctx, b), s.compareDependencies(ctx, b), s.comparePod(ctx))
 	result := Result{
 		Repair:                 s.chooseRepair(ctx, b, items),
 		Restart:                s.findRestart(),
@@ -183,6 +183,7 @@ func (s *search) noteUnread(subject string, err error) {
 func (s *search) scrub(items []item) (masked []item) {
 	for _, it := range items {
 		it.Name = s.Masker.Scrub(it.Name)
+		it.Service = s.Masker.Scrub(it.Service)
 		it.Author = s.Masker.Scrub(it.Author)
 		it.Keys = slices.Clone(it.Keys)
 		for i, key := range it.Keys {

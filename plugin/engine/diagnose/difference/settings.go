@@ -19,7 +19,7 @@ import (
 
 // IsSetting reports whether a link leads to a ConfigMap or a Secret whose content a Pod reads.
 func IsSetting(l links.Link) bool {
-	return l.IsContent() && l.Target.GroupKind() != kinds.PersistentVolumeClaim && !kinds.IsInjected(l.Target)
+	return l.IsSetting() && !kinds.IsInjected(l.Target)
 }
 
 // compareSettings returns the changed keys of the ConfigMaps and Secrets that the workload reads.

@@ -4,14 +4,18 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-// restartPath is the annotation of kubectl rollout restart. It replaces the Pods, and changes nothing in them.
-const restartPath = `annotations["kubectl.kubernetes.io/restartedAt"]`
+// These are the annotations of kubectl rollout restart and of --restart-stale. They replace the Pods, and change nothing in them.
+const (
+	restartPath  = `annotations["kubectl.kubernetes.io/restartedAt"]`
+	restartsPath = `annotations["` + plan.RestartsAnnotation + `"]`
+)
 
 var errOnlyHash = errors.New("a revision has only its hash")
 

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -89,7 +90,7 @@ func (s *search) isReleased(t pastTemplate, b baseline) bool {
 	owners := s.readAuthors(s.workload.Object)
 	isEdit := func(c change) bool {
 		path := s.inWorkload(c.path)
-		isStamp := slices.Contains([]string{"pod-template-hash", "kubectl.kubernetes.io/restartedAt"}, nameField(c.path))
+		isStamp := slices.Contains([]string{"pod-template-hash", "kubectl.kubernetes.io/restartedAt", plan.RestartsAnnotation}, nameField(c.path))
 		authors := owners.find(path)
 		isOfServer := len(authors) == 0 || slices.ContainsFunc(authors, s.isDeployer)
 		isDefault := c.after != nil && isOfServer && object.Equal(c.after, fields.Lookup(s.workload.Object, path).V)

@@ -49,6 +49,8 @@ const (
 	InAdmission = "admission"
 	// InAccess is a change of the ServiceAccount, of a binding or of a role. Keys has its fields, roles or permissions.
 	InAccess = "access"
+	// InDependency is a change of the workload behind a Service that the Pod names. Keys has its changed fields.
+	InDependency = "dependency"
 	// InDigest means that a ready Pod runs another digest of the same tag. Kind and Name are those of that Pod.
 	InDigest = "digest"
 )
@@ -80,6 +82,8 @@ type Difference struct {
 	Kind string   `json:"kind,omitempty"`
 	Name string   `json:"name,omitempty"`
 	Keys []string `json:"keys,omitempty"`
+	// Service is set for InDependency.
+	Service string `json:"service,omitempty"`
 	// Revision is set for a change by a release. Otherwise Author is a field manager or a LimitRange, or empty if unknown.
 	Revision  int       `json:"revision,omitempty"`
 	Author    string    `json:"author,omitempty"`

@@ -19,12 +19,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link, replicas, autoscaler or owned.
+	// Type is restarts, job, link, replicas, autoscaler, owned or stale-config.
 	Type    string
 	Message string
 	// Time is when the trouble was last seen to begin. It may be zero.
@@ -64,6 +65,8 @@ type Finder struct {
 	// NewCauseFinder is only called for a finding.
 	NewCauseFinder func() (cause.Finder, error)
 	Now            time.Time
+	// KeyChanges are those of the recorded ConfigMaps and Secrets.
+	KeyChanges map[object.Ref]state.KeyChanges
 }
 
 // Result has the warnings of the ready subjects.
@@ -86,6 +89,7 @@ type search struct {
 	templates     map[string]*labelIndex
 	withoutPods   sets.Set[object.Ref]
 	troubled      cluster.Cache[string, []pastTrouble]
+	stale         cluster.Cache[string, []stalePod]
 	deletedClaims cluster.Cache[string, []deletedClaim]
 
 	mu     sync.Mutex
@@ -134,6 +138,7 @@ func (s *search) runChecks(ctx context.Context, ref object.Ref, live *unstructur
 		s.checkRestarts,
 		s.checkJobs,
 		s.checkLinks,
+		s.checkStaleConfig,
 		checkAutoscaler,
 	}
 	return slices.Concat(cluster.Map(checks, func(run check) []finding { return run(ctx, ref, live) })...)

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
@@ -102,7 +103,7 @@ func (cv *clusterView) buildIndexes() {
 		cv.widensRole[c] = sync.OnceValue(func() bool {
 			return len(indexRules(readRules(c.Before)).findUncovered(readRules(c.After))) > 0
 		})
-		cv.changedKeys[c] = sync.OnceValue(func() sets.Set[string] { return findChangedKeys(c) })
+		cv.changedKeys[c] = sync.OnceValue(func() sets.Set[string] { return links.FindChangedKeys(c.Before, c.After) })
 	}
 	cv.outgoing = sync.OnceValue(func() map[string][]*plan.Object {
 		index := map[string][]*plan.Object{}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -53,7 +54,7 @@ func listClaimTemplates(body map[string]any) []map[string]any {
 func listStorage(ref object.Ref, body map[string]any) []storage {
 	var all []storage
 	pod := kinds.PodSpec(ref, body)
-	mounts := indexMounts(pod)
+	mounts := links.IndexMounts(pod)
 	seen := map[string]bool{}
 	add := func(s storage) {
 		s.namespace = ref.Namespace

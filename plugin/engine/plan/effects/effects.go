@@ -258,10 +258,6 @@ func readAccepted(o *plan.Object) []string {
 	return plan.ListAccepted(body)
 }
 
-func splitList(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
-}
-
 // CheckAnnotations returns a caution for each accepted type that doesn't exist.
 func CheckAnnotations(p *plan.Plan) plan.Findings {
 	var out plan.Findings

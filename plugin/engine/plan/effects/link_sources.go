@@ -40,7 +40,7 @@ func listEndangeredRows(c *view.Change) []*links.Row {
 	after := readTargetOfSelector(c.Ref, c.After)
 	losesLabels := !after.Matches(before.Labels)
 	losesPorts := !after.Ports.IsSuperset(before.Ports)
-	losesKeys := !listKeys(object.FoldStringData(c.After)).IsSuperset(listKeys(c.Before))
+	losesKeys := !links.ListKeys(object.FoldStringData(c.After)).IsSuperset(links.ListKeys(c.Before))
 	return slice.Filter(rows, func(r *links.Row) bool {
 		isEndangered := (losesLabels && r.SelectorAt != "") ||
 			(losesPorts && r.PortAt != "") ||

@@ -2,25 +2,17 @@ package effects
 
 import (
 	"context"
-	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
-)
-
-const (
-	reloaderDomain = "reloader.stakater.com/"
-	waveAnnotation = "wave.pusher.com/update-on-config-change"
 )
 
 func isConfigEdit(o *plan.Object) bool {
@@ -67,7 +59,7 @@ func (cv *clusterView) listReloads(ctx context.Context) map[object.Ref][]*view.C
 			if len(annotations) == 0 {
 				continue
 			}
-			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.watches(c, isUsed(c)) })
+			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.Watches(c.Ref, c.After, isUsed(c)) })
 			if len(watched) > 0 {
 				found[ref] = watched
 			}
@@ -83,7 +75,7 @@ func (cv *clusterView) listConfigUsers(ctx context.Context, namespace string, ch
 	users := map[object.Ref]sets.Set[object.Ref]{}
 	add := func(workload, holder object.Ref, body map[string]any) {
 		if kinds.FindWorkload(workload.GroupKind()).RollsOut {
-			users[workload] = sets.New(links.ListTargets(holder, body, isSetting)...).Union(users[workload])
+			users[workload] = sets.New(links.ListTargets(holder, body, links.Link.IsSetting)...).Union(users[workload])
 		}
 	}
 	for _, ref := range cv.ListKnownWorkloads(namespace) {
@@ -103,59 +95,14 @@ func (cv *clusterView) listConfigUsers(ctx context.Context, namespace string, ch
 	return users
 }
 
-func isSetting(l links.Link) bool {
-	return l.IsContent() && l.Target.GroupKind() != kinds.PersistentVolumeClaim
-}
-
 func canRollOut(workload map[string]any) bool {
 	return workload != nil && !kinds.IsIdle(workload) && plan.FollowsTemplate(workload)
 }
 
-// reloader has the annotations for Reloader and Wave.
-type reloader map[string]any
-
-// readReloader reads a workload and its Pod template, or a Pod.
-func (cv *clusterView) readReloader(ref object.Ref, body map[string]any) reloader {
-	sources := []map[string]any{kinds.Template(ref, body), body}
+func (cv *clusterView) readReloader(ref object.Ref, body map[string]any) plan.Reloader {
 	planned := cv.FindPlanned(ref)
 	if planned != nil && cv.FindChange(ref) == nil { // body may come from the files
-		sources = append(sources, planned.Live)
+		return plan.ReadReloader(kinds.Template(ref, body), body, planned.Live)
 	}
-	found := reloader{}
-	for _, source := range sources {
-		for key, value := range fields.MapAt(source, "metadata", "annotations") {
-			if key == waveAnnotation || strings.Contains(key, reloaderDomain) {
-				found[key] = value
-			}
-		}
-	}
-	return found
-}
-
-// watches reports whether a change restarts the workload. isUsed says that its Pods read the changed object.
-func (r reloader) watches(config *view.Change, isUsed bool) bool {
-	kind := strings.ToLower(config.Ref.Kind)
-	marks := fields.MapAt(config.After, "metadata", "annotations")
-	switch {
-	case r[waveAnnotation] == "true" && isUsed:
-		return true
-	case marks[reloaderDomain+"ignore"] == "true", r.hasName(kind+"s.exclude."+reloaderDomain+"reload", config):
-		return false
-	case r.hasName(kind+"."+reloaderDomain+"reload", config):
-		return true
-	}
-	isAutomatic := r[reloaderDomain+"auto"] == "true" || r[kind+"."+reloaderDomain+"auto"] == "true"
-	isMatch := r[reloaderDomain+"search"] == "true" && marks[reloaderDomain+"match"] == "true"
-	return isUsed && (isAutomatic || isMatch)
-}
-
-// hasName reports whether one of the patterns in an annotation matches the name of an object.
-func (r reloader) hasName(key string, config *view.Change) bool {
-	return slices.ContainsFunc(splitList(fields.TextAt(r, key)), func(pattern string) bool {
-		if regexp.QuoteMeta(pattern) == pattern {
-			return pattern == config.Ref.Name
-		}
-		matches, err := regexp.MatchString("^(?:"+pattern+")$", config.Ref.Name)
-		return err == nil && matches
-	})
+	return plan.ReadReloader(kinds.Template(ref, body), body)
 }

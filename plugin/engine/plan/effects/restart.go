@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -17,50 +18,76 @@ import (
 )
 
 // findRestarts reports the Pods that a plan restarts or stops.
-func findRestarts(ctx context.Context, cv *clusterView) []finding {
+func findRestarts(ctx context.Context, cv *clusterView) (out []finding) {
 	var served cluster.Cache[string, *servedPods]
-	var out []finding
 	for _, c := range cv.ListChanges() {
-		running := c.CountPodsBefore()
-		if !view.RunsContinuously(c.Ref) || !c.IsEdit() || running == 0 {
+		if !view.RunsContinuously(c.Ref) || !c.IsEdit() || c.CountPodsBefore() == 0 {
 			continue
 		}
-		all := describeAll(running, "Pod")
-		restarted := min(running, c.CountPodsAfter()) - c.ReadPartition()
-		// Files don't show which of two numbers is running, or what an autoscaler has set.
-		isUncounted := cv.comparesFiles &&
-			!c.Is(kinds.Pod) &&
-			(c.DiffersAt("spec", "replicas") || object.Field(c.After, "spec", "replicas") == nil)
-		counted := running
-		if isUncounted {
-			all = "all its Pods"
-			counted = 0
-		}
-		_, unavailable := readRollout(c)
-		switch {
-		case c.CountPodsAfter() == 0 && c.DiffersAt("spec", "replicas"):
-			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all).noteIf(cv.isRelieved(ctx, c, &served)))
-		case c.DeletesPods():
-			out = append(out, warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
-		case !c.RestartsPods() || restarted <= 0:
-		case isUncounted && !isRecreated(c) && !stopsAtOnce(running, restarted, unavailable):
-			out = append(out, inform(c.Ref, "restarts its Pods").asPlainRestart(0))
-		case isRecreated(c):
-			out = append(out, describeRecreation(c, all, counted))
-		case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
-			out = append(out, inform(c.Ref, "stops %s before a new one starts", all))
-		case running == 1 && stopsAllPodsFirst(c):
-			out = append(out, warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(stopsAllPodsFirst(withOldStrategy(c))))
-		case stopsAtOnce(running, restarted, unavailable):
-			out = append(out, warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
-		case isRollingOut(c):
-			out = append(out, inform(c.Ref, "restarts up to %s: its last rollout is unfinished",
-				wording.Count(restarted, "Pod")))
-		default:
-			out = append(out, inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")).asPlainRestart(restarted))
+		if f := cv.describeRestart(ctx, c, &served); f != nil {
+			out = append(out, f.withRestartReason(c.Restart))
 		}
 	}
 	return out
+}
+
+// withRestartReason names the settings for which --restart-stale restarts a workload.
+func (f finding) withRestartReason(r plan.Restart) finding {
+	if r.Count == 0 {
+		return f
+	}
+	var names []string
+	for _, ref := range r.Sources {
+		names = append(names, ref.Kind+" "+ref.Name)
+	}
+	if len(names) == 0 {
+		f.text += ". An unfinished run has changed its settings"
+	} else {
+		f.text += ". It reads new values of " + wording.List(names, maxNames)
+	}
+	f.isPlainRestart = false
+	f.isRecreate = false
+	return f
+}
+
+// describeRestart returns nil if the running Pods of a workload stay.
+func (cv *clusterView) describeRestart(ctx context.Context, c *view.Change, served *cluster.Cache[string, *servedPods]) *finding {
+	running := c.CountPodsBefore()
+	all := describeAll(running, "Pod")
+	restarted := min(running, c.CountPodsAfter()) - c.ReadPartition()
+	// Files don't show which of two numbers is running, or what an autoscaler has set.
+	isUncounted := cv.comparesFiles &&
+		!c.Is(kinds.Pod) &&
+		(c.DiffersAt("spec", "replicas") || object.Field(c.After, "spec", "replicas") == nil)
+	counted := running
+	if isUncounted {
+		all = "all its Pods"
+		counted = 0
+	}
+	_, unavailable := readRollout(c)
+	switch {
+	case c.CountPodsAfter() == 0 && c.DiffersAt("spec", "replicas"):
+		return new(warn(c.Ref, "stops %s: replicas is 0", all).noteIf(cv.isRelieved(ctx, c, served)))
+	case c.DeletesPods():
+		return new(warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
+	case !c.RestartsPods() || restarted <= 0:
+		return nil
+	case isUncounted && !isRecreated(c) && !stopsAtOnce(running, restarted, unavailable):
+		return new(inform(c.Ref, "restarts its Pods").asPlainRestart(0))
+	case isRecreated(c):
+		return new(describeRecreation(c, all, counted))
+	case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
+		return new(inform(c.Ref, "stops %s before a new one starts", all))
+	case running == 1 && stopsAllPodsFirst(c):
+		return new(warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(stopsAllPodsFirst(withOldStrategy(c))))
+	case stopsAtOnce(running, restarted, unavailable):
+		return new(warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
+	case isRollingOut(c):
+		return new(inform(c.Ref, "restarts up to %s: its last rollout is unfinished",
+			wording.Count(restarted, "Pod")))
+	default:
+		return new(inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")).asPlainRestart(restarted))
+	}
 }
 
 // describeRecreation only warns if the strategy is new, and no remedy for a second writer. pods is 0 if their number is unknown.

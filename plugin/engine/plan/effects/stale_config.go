@@ -2,13 +2,12 @@ package effects
 
 import (
 	"context"
-	"maps"
-	"path"
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -38,84 +37,87 @@ func findStaleConfig(ctx context.Context, cv *clusterView) []finding {
 	return out
 }
 
-// readKey returns one value of a ConfigMap or Secret.
-func readKey(body map[string]any, key string) fields.Value {
-	value := fields.Get(fields.MapAt(body, "binaryData"), key)
-	if value.OK {
-		return value
-	}
-	return fields.Get(fields.MapAt(body, "data"), key)
+// staleReader is a workload, or a bare Pod, whose running Pods read changed keys of one object.
+type staleReader struct {
+	pods []view.User
+	keys sets.Set[string]
+	// readsAtStart is false if the kubelet updates all these keys.
+	readsAtStart bool
 }
 
-// listKeys returns the keys of ConfigMaps or Secrets.
-func listKeys(all ...map[string]any) sets.Set[string] {
-	keys := sets.New[string]()
-	for _, body := range all {
-		for _, field := range []string{"data", "binaryData"} {
-			for key := range fields.MapAt(body, field) {
-				keys.Insert(key)
-			}
-		}
-	}
-	return keys
-}
+func (cv *clusterView) restartsStale() bool { return ptr.Deref(cv.plan.RestartsStale, false) }
 
-func findChangedKeys(c *view.Change) sets.Set[string] {
-	keys := listKeys(c.Before, c.After)
-	maps.DeleteFunc(keys, func(key string, _ sets.Empty) bool {
-		return object.Equal(readKey(c.Before, key).V, readKey(c.After, key).V)
-	})
-	return keys
-}
-
-func (cv *clusterView) findStaleReaders(
-	ctx context.Context, config *view.Change, changed sets.Set[string], pods []view.User,
-) []finding {
-	owners := view.Bodies{}
-	keys := map[object.Ref]sets.Set[string]{}
-	counts := map[object.Ref]int{}
-	stores := map[object.Ref]bool{}
+func (cv *clusterView) groupStaleReaders(config *view.Change, changed sets.Set[string], pods []view.User) map[object.Ref]staleReader {
+	readers := map[object.Ref]staleReader{}
 	for _, p := range pods {
 		isRestarted := cv.FindChange(p.Owner).EndsAllPods()
 		if !p.IsRunning() || p.Owner.Group == "batch" || (isRestarted && !mayStorePassword(config, p)) || cv.Deletes(p.Owner) {
 			continue
 		}
-		stale := findKeysReadAtStart(fields.MapAt(p.Object, "spec"), p.Links, changed)
+		spec := fields.MapAt(p.Object, "spec")
+		stale := links.FindKeysReadAtStart(spec, p.Links, changed)
+		r := readers[p.Owner]
+		r.readsAtStart = r.readsAtStart || len(stale) > 0
+		if len(stale) == 0 && cv.restartsStale() {
+			stale = links.FindKeysRead(spec, p.Links, changed)
+		}
 		if len(stale) > 0 {
-			owners[p.Owner] = p.Object
-			keys[p.Owner] = keys[p.Owner].Union(stale)
-			counts[p.Owner]++
-			stores[p.Owner] = mayStorePassword(config, p)
+			r.pods = append(r.pods, p)
+			r.keys = r.keys.Union(stale)
+			readers[p.Owner] = r
 		}
 	}
-	var out []finding
-	for _, owner := range sortRefs(owners) {
+	return readers
+}
+
+func (cv *clusterView) findStaleReaders(
+	ctx context.Context, config *view.Change, changed sets.Set[string], pods []view.User,
+) (out []finding) {
+	readers := cv.groupStaleReaders(config, changed, pods)
+	for _, owner := range sortRefs(readers) {
+		r := readers[owner]
+		pod := r.pods[len(r.pods)-1]
 		body, err := cv.FindAfter(ctx, owner)
 		if err != nil || body == nil { // the annotations of the Pod decide
-			body = owners[owner]
+			body = pod.Object
 		}
-		names := sets.List(keys[owner])
-		isReplaced := func(key string) bool { return readKey(config.Before, key).V != nil }
-		keepsPassword := stores[owner] && slices.ContainsFunc(names, isReplaced)
+		keepsPassword := mayStorePassword(config, pod) && r.readsAtStart && r.hasOldValue(config)
 		c := cv.FindChange(owner)
-		if c.EndsAllPods() || cv.readReloader(owner, body).watches(config, true) {
+		if c.EndsAllPods() || cv.readReloader(owner, body).Watches(config.Ref, config.After, true) {
 			if keepsPassword {
 				out = append(out, inform(owner, "gets the new %s of Secret %s, but a database on its PVC may keep its old password",
-					wording.List(names, maxNames), config.Ref.Name).causedBy(config))
+					wording.List(sets.List(r.keys), maxNames), config.Ref.Name).causedBy(config))
 			}
 			continue
 		}
-		n := counts[owner]
+		n := len(r.pods)
 		if c != nil && c.RestartsPods() {
 			n = min(n, c.ReadPartition())
 		}
-		f := describeStale(owner, n, config, names)
+		f := r.describe(owner, n, config)
 		if keepsPassword {
 			f.text += ". A database on its PVC may keep its old password after a restart too"
+		}
+		if c == nil || !c.RestartsPods() { // otherwise the user's partition decides
+			f.text += cv.adviseRestart(owner, body, pod.Ref)
 		}
 		out = append(out, f.causedBy(config))
 	}
 	return out
+}
+
+// adviseRestart returns a further sentence, or "".
+func (cv *clusterView) adviseRestart(owner object.Ref, body map[string]any, pod object.Ref) string {
+	if !cv.restartsStale() {
+		if cv.plan.RestartsStale != nil && cv.FindPlanned(owner) != nil && plan.CanRestart(owner, body) {
+			return ". To restart it, use --restart-stale or spec.restartStale"
+		}
+		return ""
+	}
+	if commands := plan.SpellRestart(cv.plan.Commands, owner, body, pod); commands != "" {
+		return ". To restart it: " + commands
+	}
+	return ""
 }
 
 // mayStorePassword reports whether the reader of a Secret writes to a PVC. That of a running Pod is bound.
@@ -123,78 +125,24 @@ func mayStorePassword(config *view.Change, reader view.User) bool {
 	return config.Is(kinds.Secret) && len(kinds.ListWrittenClaims(reader.Ref, reader.Object)) > 0
 }
 
-func describeStale(owner object.Ref, pods int, config *view.Change, keys []string) finding {
+func (r staleReader) hasOldValue(config *view.Change) bool {
+	return slices.ContainsFunc(r.keys.UnsortedList(), func(key string) bool { return links.ReadKey(config.Before, key) != nil })
+}
+
+func (r staleReader) describe(owner object.Ref, pods int, config *view.Change) finding {
 	verb := "doesn't get the new"
-	until := "its " + wording.Count(pods, "Pod") + " restart"
-	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.Before, key).V != nil }) {
+	switch {
+	case !r.readsAtStart:
+		verb = "may not read the new"
+	case r.hasOldValue(config):
 		verb = "keeps the old"
 	}
+	until := "its " + wording.Count(pods, "Pod") + " restart"
 	if owner.GroupKind() == kinds.Pod {
 		until = "it restarts"
 	} else if pods == 1 {
 		until = "its Pod restarts"
 	}
 	return inform(owner, "%s %s of %s %s until %s",
-		verb, wording.List(keys, maxNames), config.Ref.Kind, config.Ref.Name, until)
-}
-
-// findKeysReadAtStart returns the keys that a Pod reads by env, envFrom or subPath. The kubelet
-// updates other mounts.
-func findKeysReadAtStart(pod map[string]any, references []links.Link, keys sets.Set[string]) sets.Set[string] {
-	found := sets.New[string]()
-	mounts := sync.OnceValue(func() map[string][]map[string]any { return indexMounts(pod) })
-	for _, r := range references {
-		var read []string
-		switch r.Use {
-		case links.AsVariable:
-			read = r.Keys
-		case links.AsEnvFrom:
-			overridden := sets.New[string]()
-			for _, variable := range fields.MapsAt(r.Holder, "env") {
-				overridden.Insert(fields.TextAt(variable, "name"))
-			}
-			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool {
-				return overridden.Has(fields.TextAt(r.Parent, "prefix") + key)
-			})
-		case links.AsVolume:
-			read = listSubPathKeys(r, mounts()[fields.TextAt(r.Holder, "name")])
-		}
-		for _, key := range read {
-			if keys.Has(key) {
-				found.Insert(key)
-			}
-		}
-	}
-	return found
-}
-
-// listSubPathKeys returns the keys of a volume that are mounted by subPath, alone or with their directory.
-func listSubPathKeys(volume links.Link, mounts []map[string]any) []string {
-	subPaths := sets.New[string]()
-	for _, mount := range mounts {
-		subPaths.Insert(path.Clean(fields.TextAt(mount, "subPath")))
-	}
-	if len(volume.Keys) == 0 {
-		return subPaths.UnsortedList()
-	}
-	var keys []string
-	for _, item := range fields.MapsAt(volume.Mapping, "items") {
-		for file := path.Clean(fields.TextAt(item, "path")); file != path.Dir(file); file = path.Dir(file) {
-			if subPaths.Has(file) {
-				keys = append(keys, fields.TextAt(item, "key"))
-			}
-		}
-	}
-	return keys
-}
-
-// indexMounts returns the mounts of all containers by their volume.
-func indexMounts(pod map[string]any) map[string][]map[string]any {
-	index := map[string][]map[string]any{}
-	for _, container := range kinds.Containers(pod) {
-		for _, mount := range fields.MapsAt(container, "volumeMounts") {
-			index[fields.TextAt(mount, "name")] = append(index[fields.TextAt(mount, "name")], mount)
-		}
-	}
-	return index
+		verb, wording.List(sets.List(r.keys), maxNames), config.Ref.Kind, config.Ref.Name, until)
 }

@@ -36,7 +36,7 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, backends []*plan.Ob
 			return "it is headless"
 		case object.Field(m.service, "spec", "publishNotReadyAddresses") == true:
 			return "it publishes Pods that aren't ready"
-		case countServices(workload.Ref.Namespace, s.listSettings(workload.Ref, body))[m.to] > 0:
+		case links.CountServices(workload.Ref.Namespace, s.listSettings(workload.Ref, body))[m.to] > 0:
 			return "the new Pods name it"
 		}
 	}

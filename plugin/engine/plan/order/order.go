@@ -100,6 +100,8 @@ type Object struct {
 	Handover          plan.Handover
 	// FollowsDryRuns is set for the settings of a workload whose dry run is repeated.
 	FollowsDryRuns bool
+	// RestartSources are the settings for which the run restarts a workload.
+	RestartSources []object.Ref
 	// BlocksNothing and HasFinalizedObjects are those of plan.Object.
 	BlocksNothing, HasFinalizedObjects bool
 }

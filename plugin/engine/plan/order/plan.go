@@ -23,6 +23,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 			Handover:            o.Handover,
 			FollowsDryRuns:      settings[o] != nil,
 			HasFinalizedObjects: o.Loss.HasFinalizedObjects,
+			RestartSources:      o.Restart.Sources,
 			BlocksNothing:       o.BlocksNothing,
 		}
 		if o.IsRemovedFromFiles() {

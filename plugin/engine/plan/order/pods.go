@@ -14,6 +14,9 @@ func afterReferences(s *orderSide) {
 		for _, to := range PodNeeds(s.objects[i].Ref, s.body(i)) {
 			s.linkRef(i, to, Edge{Hard: true, Why: "its Pods need it"})
 		}
+		for _, to := range s.objects[i].RestartSources { // these may be optional
+			s.linkRef(i, to, Edge{Hard: true, Why: "it restarts for its values"})
+		}
 	}
 }
 

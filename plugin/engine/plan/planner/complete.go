@@ -41,6 +41,9 @@ func complete(ctx context.Context, d *draft) error {
 	if err := omitUnselected(d); err != nil {
 		return err
 	}
+	if err := planRestarts(ctx, d); err != nil {
+		return err
+	}
 	checks := []Check{d.checkOwners, d.planner.CheckGeneratedSecrets, d.planner.CheckNeededSecrets, d.planner.checkAdoption}
 	for _, check := range checks {
 		if err := refuseWrites(ctx, d, check); err != nil {

@@ -94,7 +94,7 @@ type subject struct {
 	planFindings plan.Findings
 	// served is nil unless the object is read in another API version, because the run adds the desired one.
 	served *cluster.Mapping
-	// unplanned is the object before its planning. It is only set for a new or refused object.
+	// unplanned is the object before its planning. It is only set for an object that may be planned again.
 	unplanned *plan.Object
 	// refusalErr is the server's refusal of the dry run. current holders have the exclusive values that cause it.
 	refusalErr error
@@ -134,6 +134,8 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 			Rules:   p.Policy.Rules,
 			Masker:  p.Masker,
 			FailOn:  p.FailOn,
+
+			RestartsStale: p.RestartsStale,
 		},
 		removed: collectRemoved(ctx, p, inputs),
 	}

@@ -7,7 +7,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"

@@ -48,7 +48,7 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 		err := planAgainstLive(ctx, s, live)
 		if !errors.Is(err, errChangedMeanwhile) {
 			addFacts(s.Object)
-			if s.Op == plan.OpCreate || s.refusalErr != nil {
+			if s.Op == plan.OpCreate || s.refusalErr != nil || mayRestart(s) {
 				s.unplanned = new(start)
 			}
 			return err

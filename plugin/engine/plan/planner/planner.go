@@ -148,6 +148,7 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 		Past:         plan.Past{Awaited: old.Past.Awaited},
 		Ownership:    plan.Ownership{IsReturned: old.Ownership.IsReturned},
 		Handover:     old.Handover,
+		Restart:      old.Restart,
 		Hook:         plan.Hook{IsRestored: old.Hook.IsRestored},
 	}
 	if err := planObject(ctx, &s, live); err != nil {

@@ -5,7 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
@@ -64,6 +64,8 @@ type Policy struct {
 	// them. It is nil if the user hasn't chosen.
 	FindAdded   bool
 	RemoveAdded *bool
+	// RestartsStale restarts the workloads that read a changed ConfigMap or Secret. It is nil if the user hasn't chosen.
+	RestartsStale *bool
 	// Rules has the default and user rules of kapp's configuration. It may be nil.
 	Rules *rules.Config
 	// Guards protect objects from pruning. If it is nil, prune.DefaultFilters is used.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -19,6 +19,7 @@ func prepareSteps() []step {
 		findLastApplied,    // from the record, kapp, kubectl or Helm
 		ignoreMarks,        // the labels and annotations of other tools aren't compared
 		dropRepeatedItems,  // a container names a variable or a port twice
+		countRestarts,      // the files lack the count of --restart-stale
 		applyRebaseRules,   // rules remove fields, or leave them to the cluster
 		leaveReplicas,      // an autoscaler decides spec.replicas
 		leaveExpandedSize,  // a claim can't shrink

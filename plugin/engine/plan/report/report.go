@@ -1,6 +1,7 @@
 package report
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -43,6 +44,8 @@ type Plan struct {
 	Obstacles plan.Obstacles `json:"obstacles,omitempty"`
 	Operation string         `json:"-"`
 	Summary   Summary        `json:"summary"`
+	// Overrides are only set for the changes of a revision.
+	Overrides []Override `json:"overrides,omitempty"`
 	// IsPast is set for changes that a run has already made.
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.
@@ -55,6 +58,14 @@ type Plan struct {
 	hasOtherDifference bool
 	// foldedHooks is the number of hooks that Fold has taken from Hooks.
 	foldedHooks int
+}
+
+// Override is a flag that has changed the build of a revision. Value is empty unless the revision stores it.
+type Override struct {
+	Flag  string          `json:"flag"`
+	Key   string          `json:"key"`
+	Image string          `json:"image,omitempty"`
+	Value json.RawMessage `json:"value,omitempty"`
 }
 
 // Object is the masked form of one planned object.

@@ -10,7 +10,7 @@ const (
 	Drift = "drift"
 	// Added names the fields that people have added, and that a run keeps.
 	Added = "added"
-	// HiddenTag names the note that a kept image hides a changed one of the files.
+	// HiddenTag names the note that a kept image or value hides a changed one of the files.
 	HiddenTag = "hidden-tag"
 	// None names nothing. It clears the default and the earlier sources.
 	None = "none"

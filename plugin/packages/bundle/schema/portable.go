@@ -3,7 +3,7 @@ package schema
 import (
 	"strings"
 
-	"github.com/google/cel-go/cel"
+	"cel.dev/cel-go/cel"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"

@@ -74,7 +74,7 @@ type Capabilities struct {
 
 // DefaultKubeVersion is the Kubernetes version that charts see without a cluster. It is
 // the version of the Kubernetes libraries in this program.
-const DefaultKubeVersion = "v1.37.0"
+const DefaultKubeVersion = "v1.38.0"
 
 // LookupFunc reads an object from the cluster. An empty name reads the list of objects
 // in the namespace, or in all namespaces if the namespace is empty too. A missing

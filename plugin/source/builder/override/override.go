@@ -59,6 +59,9 @@ func (i Item) Hash(key []byte) string {
 // IsValue reports whether the item has a value that may be secret.
 func (i Item) IsValue() bool { return i.Flag != FlagImage && i.Flag != FlagValues }
 
+// IsSet reports whether the item is a key of --set or one of its variants.
+func (i Item) IsSet() bool { return i.IsValue() && i.Flag != FlagVar }
+
 // Overrides are parsed Flags. The zero value changes nothing.
 type Overrides struct {
 	Images Images

@@ -43,6 +43,8 @@ type Key struct {
 	Item
 	// Path has the names in the key, up to the first list.
 	Path []string
+	// Typed is a scalar, nil, or an empty mapping or list.
+	Typed any
 }
 
 // ParseValues parses the arguments of --set and its variants. It uses read for the files of --set-file.
@@ -68,30 +70,37 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 		}},
 		{FlagSetLiteral, f.SetLiteral, strvals.ParseLiteralInto},
 	}}
-	all, err := v.Apply(nil)
+	err := v.index()
 	if readErr != nil {
 		err = fmt.Errorf("--%s: %w", FlagSetFile, readErr)
 	}
 	if err != nil {
 		return Values{}, err
 	}
+	return v, nil
+}
+
+// index sets the fields that follow from the setters.
+func (v *Values) index() (err error) {
+	v.merged, err = v.Apply(nil)
+	if err != nil {
+		return err
+	}
 	flags := map[string]string{}
 	for _, s := range v.setters {
 		own := map[string]any{}
-		setErr := s.apply(own)
-		if err == nil {
-			err = setErr
+		if err := s.apply(own); err != nil {
+			return err
 		}
 		for _, key := range appendKeys(nil, Key{}, own, false) {
 			flags[key.Key] = s.flag
 		}
 	}
-	v.merged = all
-	v.Keys = appendKeys(nil, Key{}, all, false)
+	v.Keys = appendKeys(nil, Key{}, v.merged, false)
 	for i, key := range v.Keys {
 		v.Keys[i].Flag = flags[key.Key]
 	}
-	return v, err
+	return nil
 }
 
 // parseJSON reads KEY=JSON pairs, or one object.
@@ -131,6 +140,7 @@ func appendKeys(all []Key, at Key, value any, inList bool) []Key {
 	}
 	if len(all) == before && at.Key != "" { // also an empty mapping or list
 		at.Value = fmt.Sprint(value)
+		at.Typed = value
 		all = append(all, at)
 	}
 	return all
