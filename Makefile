@@ -29,7 +29,7 @@ LAUNCHER_PACKAGES := . ./cmd/launcher $$(ls -d ./internal/* | grep -v /linked)
 # GOGC trades memory for time, also in the compilers that the linter starts.
 LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.golangci.yml"
 
-# The version of Kubernetes for demo, test, test-rest, test-promises, test-stress, test-race, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
+# The version of Kubernetes for demo, test, test-rest, test-promises, test-stress, test-race, test-script, cover and bench: 1.29, 1.34, 1.38 or any.
 export KUBERNETES ?= any
 
 # The stages of `make test-all`, in their order. test/tools/test.sh describes them.
@@ -129,7 +129,7 @@ test-race: build ## Run the tests of concurrent packages with the race detector 
 	@PACKAGES='$(PACKAGES)' sh test/tools/test.sh race
 
 .PHONY: cover
-cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.37: all scripts)
+cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.38: all scripts)
 	@LDFLAGS='$(LDFLAGS)' sh test/tools/test.sh cover
 
 .PHONY: lint

@@ -3,7 +3,7 @@
 #
 #	LDFLAGS=... sh demo/build.sh DIR VERSION
 #
-# With ready-made servers of that version, it only compiles the plugin and a small launcher. For 1.37,
+# With ready-made servers of that version, it only compiles the plugin and a small launcher. For 1.38,
 # and for "any" without ready-made servers, it compiles Kubernetes.
 set -eu
 
@@ -28,7 +28,7 @@ join() {
 
 compile_kubernetes() {
 	case $version in
-	1.37) ;;
+	1.38) ;;
 	any) echo "build.sh: found no ready-made servers, so Kubernetes is compiled. CONTRIBUTING.md has a faster way" ;;
 	*) echo "build.sh: found no servers of Kubernetes $version: see CONTRIBUTING.md" >&2 && exit 1 ;;
 	esac

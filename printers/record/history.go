@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -165,10 +164,10 @@ func (r Revision) Describe() []string {
 // formatOverride spells a text of --set without quotes.
 func formatOverride(o history.Override) string {
 	text := string(o.Value)
-	if unquoted, err := strconv.Unquote(text); err == nil && o.Flag != override.FlagSetJSON && unquoted != "" {
+	if unquoted, err := strconv.Unquote(text); err == nil && o.Flag != "set-json" && unquoted != "" {
 		text = unquoted
 	}
-	if o.Value == nil && (override.Item{Flag: o.Flag}).IsSet() {
+	if o.Value == nil && strings.HasPrefix(o.Flag, "set") {
 		return o.Key + " (value not stored)"
 	}
 	return joinTexts("=", o.Key, o.Image+text)

@@ -5,7 +5,7 @@
 set -eu
 
 cd "$(dirname "$0")/../.."
-root=$(pwd) newest=1.37
+root=$(pwd) newest=1.38
 . test/tools/prepare.sh
 prepare "${KUBERNETES:-any}"
 PATH=$bin:$PATH exec go run ./test/bench -bin "$bin" "$@"

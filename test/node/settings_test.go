@@ -8,7 +8,6 @@ import (
 )
 
 func TestChangedSettingReachesThePods(t *testing.T) {
-	t.Parallel()
 	s := newScenario(t)
 	files := func(mode string) string {
 		settings := fmt.Sprintf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {MODE: %s}\n", mode)

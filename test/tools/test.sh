@@ -10,7 +10,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 root=$(pwd)
 events=$root/bin/test-events.json
-oldest=1.29 newest=1.37 chosen=${KUBERNETES:-any}
+oldest=1.29 newest=1.38 chosen=${KUBERNETES:-any}
 
 # Fewer garbage collections save a fifth of the CPU time of the compiler, the servers and the scripts.
 export GOGC="${GOGC:-400}"

@@ -2,7 +2,9 @@ package yamlio
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -19,15 +21,16 @@ const jsonNumberStyle yaml.Style = 1 << 16
 // part itself with the mistake.
 func splitJSON(whole part, text []byte) []part {
 	var parts []part
-	decoder := json.NewDecoder(bytes.NewReader(text))
+	// The decoder reads a bytes.Buffer in place.
+	decoder := jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	for line, counted := whole.line, 0; ; {
-		var raw json.RawMessage
-		err := decoder.Decode(&raw)
+		start := int(decoder.InputOffset())
+		raw, err := decoder.ReadValue()
 		if errors.Is(err, io.EOF) {
 			return parts
 		}
 		if err != nil {
-			whole.notJSON = explainJSON(text, whole.line, err)
+			whole.notJSON = explainJSON(text, start, whole.line, err)
 			return []part{whole}
 		}
 		end := int(decoder.InputOffset())
@@ -41,11 +44,16 @@ func splitJSON(whole part, text []byte) []part {
 // quotedCharacter matches the character that encoding/json quotes. It may be part of a secret.
 var quotedCharacter = regexp.MustCompile(`^invalid character '(?:\\[^']+|\\'|.)'`)
 
-// explainJSON describes a syntax error in a text that begins at a line.
-func explainJSON(text []byte, line int, err error) *Finding {
+// explainJSON describes a syntax error in the value at start, in a text that begins at a line.
+func explainJSON(text []byte, start, line int, err error) *Finding {
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = io.ErrUnexpectedEOF
+	} else { // the errors of jsontext quote keys
+		err = cmp.Or(json.Unmarshal(text[start:], new(json.RawMessage)), errors.New("invalid value"))
+	}
 	before := bytes.TrimRight(text, " \t\r\n")
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		before = text[:min(max(int(syntax.Offset)-1, 0), len(text))]
+		before = text[:min(max(start+int(syntax.Offset)-1, 0), len(text))]
 	}
 	column := len(bytes.Runes(before[bytes.LastIndexByte(before, '\n')+1:])) + 1
 	return &Finding{
