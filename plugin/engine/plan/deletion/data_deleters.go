@@ -2,13 +2,13 @@ package deletion
 
 import (
 	"context"
-	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -23,14 +23,22 @@ func (c *check) judgeDataDeleter(o *plan.Object, deleter kinds.DataDeleter) {
 	o.RefuseUnless(plan.PruneProtected, text+". To delete them, use "+string(plan.PruneProtected))
 }
 
-// listInheritedClaims returns the claims in the status of the Applications that an object owns.
-func (c *check) listInheritedClaims(ctx context.Context, o *plan.Object) []object.Ref {
-	applications := slice.Filter(c.cascades[o].members, func(m member) bool { return m.ref.GroupKind() == kinds.ArgoApplication })
-	return slices.Concat(cluster.Map(applications, func(m member) []object.Ref {
-		live, _ := c.Pods.Get(ctx, m.ref) // the owner needs the flag even if its claims are unknown
-		deleter, _ := kinds.FindDataDeleter(live)
-		return deleter.Claims
-	})...)
+// listInheritedClaims returns the claims in the status of the Applications that an ApplicationSet owns.
+func (c *check) listInheritedClaims(ctx context.Context, o *plan.Object) (claims []object.Ref) {
+	if o.Ref.GroupKind() != kinds.ArgoApplicationSet {
+		return nil
+	}
+	applications, err := c.Pods.ListKind(ctx, kinds.ArgoApplication, o.Ref.Namespace)
+	if err != nil { // the owner needs the flag even if its claims are unknown
+		o.AddFinding(plan.Note(plan.TypeDeletion, "the PVCs of its Applications are unknown: %s", err))
+	}
+	for _, application := range applications {
+		if metav1.IsControlledBy(application, &unstructured.Unstructured{Object: o.Live}) {
+			deleter, _ := kinds.FindDataDeleter(application.Object)
+			claims = append(claims, deleter.Claims...)
+		}
+	}
+	return claims
 }
 
 // describeInventoryClaims names every claim, since no file of the run shows them.
