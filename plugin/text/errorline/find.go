@@ -70,6 +70,9 @@ func raiseLastWords(entries []entry) {
 // lowerHarmless lowers an error that the program tolerates, or that only follows from another one.
 func lowerHarmless(e entry) entry {
 	isMinor := e.severity < fatal && (tolerated.MatchString(e.text) || aftermath.MatchString(e.text))
+	if e.severity > ordinary && !e.hasStack && isFarewell(e.text) { // that of an earlier attempt
+		e.severity = ordinary
+	}
 	if isMinor || repetition.MatchString(e.text) {
 		e.severity = min(e.severity, harmless)
 	}

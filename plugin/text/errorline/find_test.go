@@ -77,6 +77,7 @@ func TestErrorThatEndedTheProgramWins(t *testing.T) {
 		"farewell with a reason":    "start\n→Exiting: the licence has expired",
 		"farewell with an error":    "start\n→level=error msg=exiting err=\"no licence\"",
 		"giving up":                 "→WARN cannot read the queue: NOAUTH Authentication required.\nERROR giving up after 4 tries",
+		"giving up twice":           "WARN no queue\nERROR giving up after 4 tries\n→WARN no queue\nERROR giving up after 4 tries",
 		"giving up with a reason":   "start\n→ERROR giving up: no route to host",
 		"only a farewell":           "→Exiting",
 		"only the rest of a stack":  stack + "→" + stack,
