@@ -127,6 +127,7 @@ func TestBeginWaitsForTheNextHolderAsForTheFirst(t *testing.T) {
 	s := newStore(f)
 	w := beginWaiting(t, s)
 	require.True(t, w.step(t, pollEvery))
+	require.Eventually(t, w.clock.HasWaiters, 10*time.Second, time.Millisecond) // or the run could read between the two holders
 	f.remove("Lease", "tazuna-lock-m")
 	heldBy(f, "tazuna-lock-m", "carol", "two", "r1")
 	require.True(t, w.step(t, pollEvery))
