@@ -59,7 +59,7 @@ func newChoice(
 func (c *choice) advance(set *manifestSet) (isFound bool, err error) {
 	name := c.past.Manifest
 	for i, number := range c.older {
-		destination, err := rollback.FindRevision(c.past, number, set.records[name])
+		destination, err := rollback.FindRevision(c.past, number, set.records)
 		if err != nil {
 			return false, set.conn.suggestHistory(name, err)
 		}

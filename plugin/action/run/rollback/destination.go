@@ -68,8 +68,10 @@ type Destination struct {
 	passwords func() mask.Passwords
 }
 
-// FindRevision returns a revision as a destination, with the settings for the record after the rollback.
-func FindRevision(past *history.History, number int, rec *state.Record) (Destination, error) {
+// FindRevision returns a revision as a destination, with the settings for the record after the rollback. records
+// are those of the run, by manifest.
+func FindRevision(past *history.History, number int, records map[string]*state.Record) (Destination, error) {
+	rec := records[past.Manifest]
 	revision, err := past.Find(number)
 	if err != nil {
 		return Destination{}, err
@@ -82,10 +84,8 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 		return Destination{}, err
 	}
 	returned := sets.New(past.ListTakenAfter(number)...)
-	entries = slice.Reject(entries, func(e state.Entry) bool {
-		_, isRecorded := rec.Find(e.Key.Ref())
-		return returned.Has(e.Key.Ref()) && !isRecorded
-	})
+	// An earlier rollback may have returned an object. One that has only moved to another manifest still needs that.
+	entries = slice.Reject(entries, func(e state.Entry) bool { return returned.Has(e.Key.Ref()) && !isInAnyRecord(records, e.Key.Ref()) })
 	for i, e := range entries {
 		entries[i].RanBefore = revision.Settings.RanBefore[e.Key.Ref().String()]
 	}
@@ -112,6 +112,15 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 
 		HasLaterHooks: timeline.hasHooksAfter(number),
 	}, nil
+}
+
+func isInAnyRecord(records map[string]*state.Record, ref object.Ref) bool {
+	for _, rec := range records {
+		if _, found := rec.Find(ref); found {
+			return true
+		}
+	}
+	return false
 }
 
 // InNamespace returns a value for Covers. It selects one installation of a record that has two.

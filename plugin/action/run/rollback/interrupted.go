@@ -19,6 +19,8 @@ type Interrupted struct {
 	Revision history.Revision
 	// Changed has the objects that they have written or were going to write. Created has those that didn't exist.
 	Changed, Created sets.Set[object.Ref]
+	// TakenOver are those that no record had. Before has their values from then.
+	TakenOver sets.Set[object.Ref]
 	// Replaced are the objects that they have replaced, or were going to replace.
 	Replaced []object.Ref
 	// Before is the record before the first of them. Last has the changed entries after the newest.
@@ -52,6 +54,9 @@ func FindInterrupted(past *history.History, number int, isApply func(history.Rev
 		Before:  state.RecordOf(past.Manifest, before),
 		Changed: sets.New[object.Ref](),
 		Created: sets.New[object.Ref](),
+	}
+	if first > 0 {
+		found.TakenOver = sets.New(past.ListTakenAfter(earlier[first-1].Number)...)
 	}
 	for _, r := range earlier[first:] {
 		entries, err := past.Objects(r.Number)

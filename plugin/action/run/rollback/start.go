@@ -199,6 +199,7 @@ func (i *Interrupted) findOrigin(o *plan.Object) origin {
 		isDeleted:         isRecorded && o.Live == nil,
 		wasReady:          true,
 		isFromInterrupted: true,
+		isTakenOver:       i.TakenOver.Has(o.Ref),
 	}
 }
 
