@@ -169,7 +169,7 @@ func (m *project) writeFiles() string {
 
 func (m *project) release() {
 	o := m.prepare(m.t, "apply", "--yes", "-f", m.writeFiles(), "-n", m.id, "--summary", "--progress", "none",
-		"--prune", "--adopt", "--force-conflicts", "--history-max", "5").run(m.t)
+		"--prune", "--adopt", "--force-conflicts", "--history-max", "5", "--fail-on=-undone-rollback").run(m.t)
 	m.t.Logf("apply %v: %s", m.files, o.text)
 	require.Equal(m.t, m.files.isBroken(), o.code != 0)
 	if o.code == 0 {

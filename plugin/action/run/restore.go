@@ -165,6 +165,7 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 		in.Hidden = hidden
 		in.RestoredHooks = r.Hooks
 		in.Returned = returned
+		in.Unrecorded = sets.New(restorer.destination.Unrecorded...)
 		in.KeepsEdits = !restorer.destination.IsCurrent
 		set.addInput(in, nil)
 	}

@@ -37,6 +37,8 @@ type Destination struct {
 
 	// Returned are the objects that runs have taken over since. They get their earlier values, and leave the record.
 	Returned []object.Ref
+	// Unrecorded are the objects that interrupted runs may have written since, although the record lacks that.
+	Unrecorded []object.Ref
 	// Covers selects the objects of the rollback. The others stay as they are. If it is nil, it selects all.
 	Covers func(object.Ref) bool
 	// Earlier has the secret values that runs have kept in the cluster, by namespace.
@@ -89,6 +91,10 @@ func FindRevision(past *history.History, number int, records map[string]*state.R
 	for i, e := range entries {
 		entries[i].RanBefore = revision.Settings.RanBefore[e.Key.Ref().String()]
 	}
+	unrecorded, err := listUnrecordedAfter(past, number, entries)
+	if err != nil {
+		return Destination{}, err
+	}
 	timeline := Timeline(past.Revisions)
 	if revision.Imported != "" { // it was made without these settings
 		now := timeline.Current().Settings
@@ -107,6 +113,7 @@ func FindRevision(past *history.History, number int, records map[string]*state.R
 		WasRecorded: past.HasHad,
 		Replaced:    timeline.listReplacedAfter(number),
 		Returned:    returned.UnsortedList(),
+		Unrecorded:  unrecorded,
 		IsCurrent:   number == timeline.Current().Number,
 		Hooks:       findHookChanges(past, number),
 

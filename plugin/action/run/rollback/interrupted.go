@@ -68,6 +68,22 @@ func FindInterrupted(past *history.History, number int, isApply func(history.Rev
 	return found, nil
 }
 
+// listUnrecordedAfter returns the objects for which an interrupted run had other content than an earlier revision.
+func listUnrecordedAfter(past *history.History, number int, earlier []state.Entry) ([]object.Ref, error) {
+	found := &Interrupted{Before: state.RecordOf(past.Manifest, earlier), Changed: sets.New[object.Ref](), Created: sets.New[object.Ref]()}
+	for _, r := range past.ListStarted() {
+		if r.Number <= number || r.Result != history.Interrupted {
+			continue
+		}
+		entries, err := past.Objects(r.Number)
+		if err != nil {
+			return nil, err
+		}
+		found.add(r, entries)
+	}
+	return found.Changed.UnsortedList(), nil
+}
+
 // add notes a run with the entries after it.
 func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
 	after := state.RecordOf(i.Before.Manifest, entries)

@@ -183,7 +183,8 @@ func (r *Restoration) MarkJobs(p *plan.Plan) {
 			}
 			p.Manifests[i].LeftJobs = append(m.LeftJobs, *e)
 			isNews := j.hasOtherContent() && (e.RanBefore != j.now.RanBefore || e.IsLeft != j.now.IsLeft)
-			if isNews && !m.Repair.IsNeeded() && !p.Writes() && len(p.Omitted) == 0 {
+			isWritten := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op.Writes() })
+			if isNews && !m.Repair.IsNeeded() && !isWritten && len(p.Omitted) == 0 {
 				p.Manifests[i].Repair.Reason = "the record notes the Jobs that stay"
 			}
 		}

@@ -32,6 +32,7 @@ func Join(parts []Destination) Destination {
 		recorded = append(recorded, d.Record.Entries...)
 		joined.Replaced = append(joined.Replaced, d.Replaced...)
 		joined.Returned = append(joined.Returned, d.Returned...)
+		joined.Unrecorded = append(joined.Unrecorded, d.Unrecorded...)
 		joined.Hooks = append(joined.Hooks, d.Hooks...)
 		joined.HasLaterHooks = joined.HasLaterHooks || d.HasLaterHooks
 		for _, e := range slices.Concat(d.Entries, d.Record.Entries) {

@@ -105,6 +105,10 @@ func (r FailedRun) FindStart() *Start {
 func (s *Start) NewDestination(recorded []state.Entry) Destination {
 	earlier := state.RecordOf("", s.entries)
 	uninstalled := sets.New[string]()
+	var unrecorded []object.Ref
+	for _, earlier := range s.run.Interrupted {
+		unrecorded = append(unrecorded, earlier.Changed.UnsortedList()...)
+	}
 	for name, rec := range s.run.Before {
 		if interrupted := s.run.Interrupted[name]; !rec.Exists || (interrupted != nil && len(interrupted.Before.Entries) == 0) {
 			uninstalled.Insert(name)
@@ -122,6 +126,7 @@ func (s *Start) NewDestination(recorded []state.Entry) Destination {
 		},
 		Replaced:           s.replaced,
 		Returned:           s.returned,
+		Unrecorded:         unrecorded,
 		Snapshots:          s.snapshots,
 		RestoresSecrets:    true,
 		SkipsLost:          true,

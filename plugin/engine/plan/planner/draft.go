@@ -47,8 +47,8 @@ type subject struct {
 	*plan.Object
 	// policyTypes is nil unless a first comparison has shown that a NetworkPolicy needs these types.
 	policyTypes []any
-	// keepsEdits is that of Input.
-	keepsEdits bool
+	// keepsEdits and isUnrecorded are from Input.
+	keepsEdits, isUnrecorded bool
 
 	planner *Planner
 	run     *planContext
@@ -215,6 +215,7 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	}
 	s.Past.Awaited = s.entry.Awaited || s.entry.JobEnd == readiness.JobFailed
 	s.keepsEdits = in.KeepsEdits
+	s.isUnrecorded = in.Unrecorded.Has(ref)
 	s.Masking = newMasking(p, s.entry, s.previous.entry)
 	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error

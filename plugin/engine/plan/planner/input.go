@@ -41,6 +41,8 @@ type Input struct {
 	Kept []object.Ref
 	// KeepsEdits keeps the changes by others to the fields in which Objects and the record agree.
 	KeepsEdits bool
+	// Unrecorded has the objects that killed runs may have written. A change without another author is then no edit.
+	Unrecorded sets.Set[object.Ref]
 	// RestoredHooks has those of Objects that belong to hooks, each as its hook wrote it last. No record lists them.
 	RestoredHooks map[object.Ref]state.Entry
 	// Returned has those of Objects that a rollback gives back to their earlier owners.

@@ -46,7 +46,8 @@ func (s *subject) isHandEdit(f compare.Finding) bool {
 	c := s.comparison
 	isOurs := len(c.ownership.Filter(f, c.ownership.IsOurs)) > 0
 	isScaled := c.autoscalerDeparted && f.Path.Equals(replicasPath())
-	if judge(f, c.ownership) != plan.VerdictDrift || f.Order || isOurs || isScaled || c.isOwnWrite(f) {
+	isOfKilledRun := c.isOwnWrite(f) || (s.isUnrecorded && len(c.ownership.AllButUs(f)) == 0)
+	if judge(f, c.ownership) != plan.VerdictDrift || f.Order || isOurs || isScaled || isOfKilledRun {
 		return false
 	}
 	if s.Ref.GroupKind() == kinds.Secret {
