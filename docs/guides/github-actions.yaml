@@ -46,7 +46,6 @@ env:
   ARCHIVE_SHA256: FILL-IN
   EXTRA_FLAGS: ${{ inputs.extra_flags }} # in the text of a script, the input could run commands
   IMAGE: registry.example.com/shop/web
-  TAZUNA_VIEW: changes
 
 jobs:
   diff:

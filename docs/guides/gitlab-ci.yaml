@@ -21,7 +21,6 @@ variables:
     description: Flags for a refused release, such as --fail-on=-drift --remove-added
   GIT_DEPTH: "0" # the diff and the check older-commit need the history
   IMAGE: registry.example.com/shop/web
-  TAZUNA_VIEW: changes
 
 default:
   image: alpine:3

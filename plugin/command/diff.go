@@ -93,7 +93,7 @@ func newPlan(env *cli.Env) *cobra.Command {
 		Use:     "plan [-f FILE|DIR|-] [-k DIR]",
 		GroupID: groupLook,
 		Short:   "Show what apply would do, and save it as a plan",
-		Long: `Compares objects as diff does. Without a terminal, it prints only the table of
+		Long: `Compares objects as diff does. With --view text, it prints only the table of
 operations. It writes nothing to the cluster.
 
 --save writes a masked plan for "apply --plan". Only its owner can read the file.

@@ -58,6 +58,8 @@ type Event struct {
 	Differences *facts.Differences `json:"differences,omitempty"`
 	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
 	IsSuspended bool `json:"-"`
+	// IsRoutine is set for an EventWaiting that names no fault.
+	IsRoutine bool `json:"-"`
 	// Stuck is set if the new Pods of the object keep failing.
 	Stuck bool `json:"stuck,omitempty"`
 	// IsStall is set for a warning that names the held steps. If the object fails, the error of the run repeats them.

@@ -14,10 +14,10 @@ import (
 
 // Progress prints events as lines. It is used in CI and for terminals without a table:
 //
-//	15:04:05 wait     Deployment.apps default/web: 1 of 3 replicas are ready
+//	15:04:05 ready    Deployment.apps default/web
 //
 // It skips an event that only repeats the previous one for the same object. It also
-// skips the start of steps and unchanged objects. It is safe for concurrent use.
+// skips the start of steps, unchanged objects and waits without a fault. It is safe for concurrent use.
 type Progress struct {
 	paint     printers.Palette
 	hasColors bool
@@ -51,7 +51,7 @@ func isQuiet(e Event) bool {
 	case EventBegan, EventPlanned, EventStarted, EventUnchanged, EventEnded:
 		return true
 	default:
-		return false
+		return e.IsRoutine
 	}
 }
 

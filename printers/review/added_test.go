@@ -51,7 +51,7 @@ func TestPrintDrift(t *testing.T) {
       - applied
       + live
   * data.mode  applied: fast, live: slow  drift: kubectl-edit
-  * data.size  applied: 3, live: `+printers.NotSet+`  drift: field deleted, author unknown
+  * data.size  applied: "3", live: `+printers.NotSet+`  drift: field deleted, author unknown
 - Namespace old  deleted since the last apply
 ? Secret shop/login  not checked
     it can't be read

@@ -119,6 +119,24 @@ var shapes = map[string]func(name string, e edits) string{
 	"new lines": func(name string, e edits) string {
 		return writeFile(name, strings.ReplaceAll(e.fill("", "rule\ndeny VALUE\nend\n"), "deny 0\n", ""))
 	},
+	"JSON with titles": func(name string, e edits) string {
+		return writeFile(name, "{\"panels\": [\n"+e.fill(",\n", "{\"title\": \"Panel SLOT\",\n\"limit\": VALUE}")+"\n]}\n")
+	},
+	"JSON without titles": func(name string, e edits) string {
+		return writeFile(name, "["+e.fill(", ", `{"on": true, "limit": [VALUE]}`)+"]")
+	},
+	"nulls in JSON": func(name string, e edits) string {
+		return writeFile(name, strings.NewReplacer(": 0", ": null", ": 2", `: "null"`).Replace("{\n"+e.fill(",\n", `"kSLOT": VALUE`)+"\n}\n"))
+	},
+	"replaced words": func(name string, e edits) string {
+		return writeContainer(name, "env: ["+e.fill(", ", "{name: VSLOT, value: 'https://hostSLOT.zoneVALUE.example/"+name+"'}")+"]")
+	},
+	"texts and other types": func(name string, e edits) string {
+		return writeCustom(name, strings.NewReplacer(": 0", ": auto", ": 1", ": false", ": 2", ": 'false'").Replace("{"+e.fill(", ", "kSLOT: VALUE")+"}"))
+	},
+	"items with nested names": func(name string, e edits) string {
+		return writeContainer(name, "envFrom: ["+e.fill(", ", "{secretRef: {name: sSLOT-VALUE}}")+"]")
+	},
 	"one long line": func(name string, e edits) string {
 		return writeFile(name, e.fill(" ", strings.Repeat("pad ", 20)+"on VALUE"))
 	},

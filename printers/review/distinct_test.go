@@ -49,7 +49,7 @@ func compareTexts(t *testing.T, before, after string) *report.Plan {
 		require.NoError(t, err)
 		return set.Objects
 	}
-	return report.New(planner.Against(load(after), load(before), nil, nil), mask.New(nil))
+	return report.New(planner.Against(load(after), load(before), nil, nil), mask.New(nil)).WithRisks()
 }
 
 func viewChange(t *testing.T, before, after string) string {
@@ -136,10 +136,10 @@ func TestViewSaysWhichAndWhere(t *testing.T) {
 			writeRole(everything + `«{apiGroups: [""], resources: [secrets], verbs: [get]}|»`), "- get on secrets  no loss: a wildcard", "",
 		},
 		"a known permission": {writeRole(`{apiGroups: [""], resources: [pods], verbs: [«"*"|get»]}`), "(*) on pods\n    rules  + get on pods  no gain: a wildcard", ""},
-		"a new name":         {"«" + worker("mail", "a") + "|" + worker("post", "a") + "»", "+ Deployment shop/post  same content as mail, which is deleted, new name also in labels and selector\n\n- Deployment shop/mail", ""},
+		"a new name":         {"«" + worker("mail", "a") + "|" + worker("post", "a") + "»", "± Deployment shop/post\n      renamed from mail: deleted and created, same content, new name also in labels and selector\n", "- Deployment shop/mail"},
 		"new names, one edit": {
 			"«" + worker("mail-old", "a") + worker("sms-old", "a") + "|" + worker("sms-new", "a") + worker("mail-new", "spot") + "»",
-			"compared with mail-old, which is deleted, new name also in labels and selector\n    nodeSelector.pool  a → spot\n", "",
+			"renamed from mail-old: deleted and created, new name also in labels and selector\n    nodeSelector.pool  a → spot\n", "",
 		},
 		"a reference doesn't follow a name": {writeCustom("«a|b»", "{secret: «a|b», size: 1}"), "spec.secret  a → b\n", "same content"},
 		"unrelated objects":                 {"«" + image("web", "nginx:1") + "|" + image("cache", "redis:7") + "»", "+ Deployment shop/cache  redis:7\n", "compared"},

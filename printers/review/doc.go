@@ -6,6 +6,8 @@
 //	entry.go, item.go, label.go   one object with all its changes
 //	group.go                      the steps of the grouping, which all views share
 //	equal.go, texts.go            which changes are the same, also in the lines of a text
+//	documents.go, replacements.go JSON and YAML by their fields, and one replacement of words in many values
+//	risks.go                      the list of objects to check
 //	outline.go                    the parents of such lines
 //	merge.go                      one item for equal changes, with their lines, parents and positions
 //	new_objects.go                what a new object contains, or how it differs from a similar one

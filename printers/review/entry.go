@@ -194,7 +194,7 @@ func (o layout) describeOperation(e *entry) {
 	switch {
 	case r.Op == plan.OpCreate && r.Missing:
 		set(attentionDrift, styleDrift, printers.MissingNote)
-	case r.Op == plan.OpCreate && r.Similar != nil:
+	case r.Op == plan.OpCreate && (r.Similar != nil || o.showsWhole(r)):
 		set(attentionNew, "", "")
 	case r.Op == plan.OpCreate && r.Predecessor == nil:
 		set(attentionNew, "", describeFacts(r.MainFacts()))

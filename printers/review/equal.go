@@ -34,7 +34,7 @@ type repetition []occurrence
 
 // newFieldKey returns a key without the words.
 func newFieldKey(e *entry, it item) changeKey {
-	key := changeKey{field: it.label.field(), remark: it.remark.Text, isRisky: it.isRisky}
+	key := changeKey{field: it.document + it.label.field(), remark: it.remark.Text, isRisky: it.isRisky}
 	if !it.isShareable {
 		key.owner = e
 	}

@@ -12,17 +12,21 @@ func (o layout) group(entries []*entry) []*entry {
 	labels := takeVersionLabels(entries)
 	successions := takeSuccessions(entries)
 	minor := o.takeMinorChanges(entries)
+	var replacements orderedGroups[replacement, occurrence]
+	if !o.isFullView {
+		replacements = takeReplacements(entries)
+	}
 	o.splitTexts(entries)
 	shares := o.takeEqualChanges(entries)
 
-	isJoined := map[*entry]bool{}
+	isJoined := joinRenamed(entries)
 	for _, s := range successions {
 		isJoined[s.deleted] = true
 	}
 	own := slice.Reject(entries, func(e *entry) bool { return isJoined[e] || e.isRedundant() })
 	// The first of these steps that has a workload tells its restart.
 	r := restarts{layout: o, isKnown: map[*entry]bool{}}
-	blocks := r.newSharedBlocks(shares)
+	blocks := slices.Concat(r.newReplacementBlocks(replacements), r.newSharedBlocks(shares))
 	for _, e := range own {
 		r.keepInOwnLine(e)
 		e.raiseAttention()

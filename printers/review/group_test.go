@@ -74,13 +74,13 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		// once are in each view once, and hidden are in none.
 		once, hidden []string
 	}{
-		"items-have-names":                  {14, []string{"[PaymentsFail]", "[PaymentsFail #2]", "[orders:rate]", "[--keep-days]  30 → 3"}, []string{"rules[1]", "args[3]"}},
+		"items-have-names":                  {14, []string{"[PaymentsFail]", "[PaymentsFail #2]", "[orders:rate]", `[--keep-days]  "30" → "3"`}, []string{"rules[1]", "args[3]"}},
 		"digest-follows-the-tag":            {9, []string{"platform/gateway:[v3.1.0@", "v3.2.0@", "0002"}, nil},
 		"moved-items-show-their-difference": {9, []string{"- get, list on ovens", "+ delete on cronjobs, jobs", "from main", "reckless"}, []string{"trays", "1Gi"}},
 		"order-stays-visible":               {14, []string{"http, order", "initContainers, order", "args, order", "LAST now first", "inserted as item 1"}, nil},
 		"new-workload-keeps-its-image":      {16, []string{"runs rake holidays:import", "on secrets named feed", "+ 4 ServiceAccounts"}, nil},
 		"one-change-in-many-containers":     {15, []string{"southwest", ":[1 → 2]", "legacy:3", "in all but export", "container app"}, nil},
-		"variables-show-their-values":       {9, []string{"(from Secret app) → shop.example", "env[OLD]  - true", "env[NEW]  + true"}, []string{"{value"}},
+		"variables-show-their-values":       {9, []string{"(from Secret app) → shop.example", `env[OLD]  - "true"`, `env[NEW]  + "true"`}, []string{"{value"}},
 		"variables-leave-their-secret":      {7, []string{"from Secret app", "new-HOST", "new-ROLE", "new-MODE"}, nil},
 		"one-edit-in-many-lines":            {19, []string{"8.0.0", "in 60 places", "[1m]", "orders_refunded"}, nil},
 		"rare-edit-keeps-its-context":       {24, []string{"search:", "payments:", "reviews:", "audit:"}, nil},
@@ -90,7 +90,7 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"many-versions-take-six-rows":       {8, []string{"more versions", "and 28 more"}, nil},
 		"generated-name-is-one-entry":       {5, []string{"which is deleted", "30s → 10s", "Deployment web, worker"}, nil},
 		"masked-values-stay-apart":          {8, nil, []string{"3 Secrets", "staple"}},
-		"new-name-is-no-new-content":        {19, []string{"same content as old-reader", "same content", "+ get on nodes", `aggregate-to-view"]  + true`, "basic → none"}, []string{"get on secrets"}},
+		"new-name-is-no-new-content":        {19, []string{"renamed from old-reader", "same content", "+ get on nodes", `aggregate-to-view"]  + "true"`, "basic → none"}, []string{"get on secrets"}},
 		"similar-changes-stay-apart":        {14, []string{"as the last item", "inserted as item 1", "template.spec.resources.limits.cpu  4 → 5", `80 → "80"`}, nil},
 		"own-names-and-deletions":           {16, []string{ownName, "default → admin", "- 30 ConfigMaps"}, nil},
 	} {
@@ -178,7 +178,7 @@ func TestSmallScreenGetsTheChangeOfABlockBeforeItsNames(t *testing.T) {
 	r := &report.Plan{Objects: []report.Object{updateOf("a", "1", "2"), updateOf("b", "1", "2"), updateOf("c", "1", "2")}}
 	blocks := ListBlocks(r, printers.Options{}, "d")
 	require.Len(t, blocks, 1)
-	assert.Equal(t, []string{"~ 3 ConfigMaps in shop", "    v  1 → 2", "    a, b, c"}, blocks[0].Lines)
+	assert.Equal(t, []string{"~ 3 ConfigMaps in shop", `    v  "1" → "2"`, "    a, b, c"}, blocks[0].Lines)
 }
 
 func TestLargeBlockNamesADozenWorkloadsOnce(t *testing.T) {

@@ -32,6 +32,7 @@ type page struct {
 	Closing styled
 	Notes   []string
 	Effects []styled
+	Risks   []styled
 	Entries []pageEntry
 	// Refusals are the obstacles of the plan, and the ways on.
 	RefusalTitle string
@@ -72,6 +73,7 @@ func HTML(r *report.Plan, options printers.Options) error {
 		RefusalTitle: r.TitleObstacles() + ".",
 		Refusals:     o.listRefusals(r),
 		Effects:      o.effectLines(o.effects),
+		Risks:        o.riskLines(r),
 		Style:        template.CSS(pageStyle),
 		Script:       template.JS(pageScript),
 		ScriptHash:   base64.StdEncoding.EncodeToString(hash[:]),

@@ -23,6 +23,9 @@ type item struct {
 	asLines bool
 	// hunk is set if the item is one part of a changed text.
 	hunk *hunk
+	// fields can replace the item of a text in JSON. document is the label of such a text, if the item's label continues it.
+	fields   []item
+	document string
 	// isShareable says that the item may be shown once for all objects that have it.
 	isShareable bool
 	// isLostField is set for a field or a version that a CRD loses.
@@ -70,18 +73,7 @@ func (o layout) describeChanges(r report.Object, changes []report.Change) ([]ite
 			tighter = append(tighter, rules...)
 			continue
 		}
-		it := o.describeChange(labels, c)
-		parts := splitDocument(it)
-		if parts == nil {
-			items = append(items, it)
-			continue
-		}
-		for _, part := range parts {
-			items = append(items, o.describeChange(labels, part))
-		}
-		it.label = labels.newLabel(c.Path)
-		it.brief = as(styleNote, "other lines only move or change their format"+o.hint("shows").Text)
-		items = append(items, it)
+		items = append(items, o.describeDocument(labels, o.describeChange(labels, c))...)
 	}
 	if tighter != nil {
 		items = append(items, o.describeTighterRules(tighter))

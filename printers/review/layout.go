@@ -110,6 +110,9 @@ func (o layout) itemLines(items []item) []styled {
 		case len(it.where) == 1:
 			it.addRemark("(" + it.where[0] + ")")
 		}
+		if it.document != "" && it.document != previous.document {
+			out = append(out, append(blanks(itemIndent), piece{Text: it.document}).fill(o.TerminalColumns(), valueIndent)...)
+		}
 		out = append(out, o.ownLines(it, previous)...)
 		out = append(out, o.placeLines(valueIndent, it.details...)...)
 		endsSection := !it.hasHeading || i == len(items)-1 || !slices.Equal(it.where, items[i+1].where)

@@ -53,11 +53,20 @@ func Markdown(r *report.Plan, options printers.Options) error {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
 	head += markdownRefusals(r.TitleObstacles()+".", o.listRefusals(r))
-	head += o.markdownEffects(o.effects)
-	folds, err := o.listFolds(r)
+	folds, urgent, err := o.listFolds(r)
 	if err != nil {
 		return err
 	}
+	// Only refusals, warnings and losses rank above the risks.
+	switch risks := o.newRiskFold(r); {
+	case risks.lines == nil:
+	case urgent == 0 && r.CountWarnings() == 0:
+		text, _ := risks.markdown(maxMarkdownEffectBytes / max(o.Parts, 1))
+		head += text
+	default:
+		folds = slices.Insert(folds, urgent, risks)
+	}
+	head += o.markdownEffects(o.effects)
 	unfold(folds)
 	foot := ""
 	if r.Disclaimer != "" {
@@ -70,15 +79,18 @@ func Markdown(r *report.Plan, options printers.Options) error {
 }
 
 // listFolds returns the parts in the order of their urgency. The notes come last, unless one is about a likely mistake.
-func (o layout) listFolds(r *report.Plan) ([]fold, error) {
-	var folds []fold
+// urgent is the number of parts with such notes, refusals and losses.
+func (o layout) listFolds(r *report.Plan) (folds []fold, urgent int, err error) {
 	beforeChanges := 0
 	for _, e := range urgentFirst(o.group(o.entries(r))) {
 		f, err := o.newFold(e)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		folds = append(folds, f)
+		if e.attention >= attentionLoss {
+			urgent++
+		}
 		if e.attention >= attentionDrift {
 			beforeChanges++
 		}
@@ -93,11 +105,11 @@ func (o layout) listFolds(r *report.Plan) ([]fold, error) {
 	switch {
 	case f.open:
 		f.essentialBytes = leastFolded
-		return slices.Insert(folds, 0, f), nil
+		return slices.Insert(folds, 0, f), urgent + 1, nil
 	case len(notes) > 0:
-		return append(folds, f), nil
+		return append(folds, f), urgent, nil
 	}
-	return folds, nil
+	return folds, urgent, nil
 }
 
 // newFold returns the part for an entry. A refusal starts with its reason, since a long part loses its end.
@@ -147,9 +159,26 @@ func formatDiffLines(lines []styled) []string {
 		if first >= 0 && line[first].Style != "" {
 			text = signedLine.ReplaceAllString(text, "$2$1$3")
 		}
+		if strings.HasPrefix(text, " ") {
+			text = chooseSign(line) + text[1:]
+		}
 		out = append(out, text)
 	}
 	return out
+}
+
+// chooseSign returns the first character for a row that has its values after its label. A forge colours ! too.
+func chooseSign(line styled) string {
+	has := func(s style) bool { return slices.ContainsFunc(line, func(p piece) bool { return p.Style == s }) }
+	switch {
+	case has(styleUpdate), has(styleOld) && has(styleNew):
+		return "!"
+	case has(styleNew):
+		return "+"
+	case has(styleOld):
+		return "-"
+	}
+	return " "
 }
 
 // unfold opens the parts that fit into the first lines, in their order.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -30,10 +32,29 @@ func (o layout) describeContent(e *entry) {
 	if r.Similar != nil {
 		return
 	}
+	if o.showsWhole(r) {
+		o.addWhole(e)
+		return
+	}
 	o.addPermissions(e)
 	if r.IsAddition {
 		o.addSpec(e)
 	}
+}
+
+func (o layout) showsWhole(r report.Object) bool {
+	return o.ShowsNewWhole && r.IsAddition && !r.IsDefinition() && r.Predecessor == nil
+}
+
+// addWhole shows all fields of a new object, except those of its title.
+func (o layout) addWhole(e *entry) {
+	r := e.object.SinceEmpty()
+	items, _ := o.describeChanges(r, r.Changes())
+	for i := range items {
+		items[i].isSpec = true
+		items[i].isRisky = false
+	}
+	e.items = append(e.items, items...)
 }
 
 func (o layout) compareWithSimilar(e *entry) {
@@ -41,19 +62,39 @@ func (o layout) compareWithSimilar(e *entry) {
 	all := r.Changes()
 	changes := slice.Reject(all, r.FollowsName)
 	name := printers.CleanCell(r.Similar.Name)
-	if len(changes) == 0 {
-		e.addFact("", "same content as "+name)
-	} else {
-		e.addFact("", "compared with "+name)
+	switch {
+	case r.Similar.IsDeleted:
+		e.title = o.newTitle(printers.MarkForOp(plan.OpReplace), r)
+		e.attention = attentionLoss
+		e.addFact(styleReplace, "renamed from "+name+": deleted and created")
+	case len(changes) == 0:
+		e.addFact("", "same content as "+name+", which is left over")
+	default:
+		e.addFact("", "compared with "+name+", which is left over")
 		e.attention = attentionChange
 	}
-	if r.Similar.IsDeleted {
-		e.addFact(styleOld, "which is deleted")
-	} else {
-		e.addFact("", "which is left over")
+	if r.Similar.IsDeleted && len(changes) == 0 {
+		e.addFact("", "same content")
 	}
 	e.addFact("", describeFollowers(slice.Filter(all, r.FollowsName)))
 	o.addChanges(e, r, changes)
+}
+
+// joinRenamed returns the deletions that the entry of a new name tells. One with rows of its own keeps its entry.
+func joinRenamed(entries []*entry) map[*entry]bool {
+	isRenamed := map[object.Ref]bool{}
+	for _, e := range entries {
+		if similar := e.object.Similar; similar != nil && similar.IsDeleted && e.showsMainFacts() {
+			old := e.ref()
+			old.Name = similar.Name
+			isRenamed[old] = true
+		}
+	}
+	isJoined := map[*entry]bool{}
+	for _, e := range entries {
+		isJoined[e] = e.object.Op == plan.OpDelete && isRenamed[e.ref()] && len(e.items)+len(e.object.WaitsFor) == 0
+	}
+	return isJoined
 }
 
 // describeFollowers names the changes that only follow the new name of their object.

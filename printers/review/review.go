@@ -96,11 +96,30 @@ func (o layout) printReview(r *report.Plan, groups []group, notes []string) erro
 		p.Line()
 	}
 	o.printEffects(p, o.effects)
-	printClosing(p, closing(r), r.Context)
+	o.printEnd(p, r)
+	return p.Flush()
+}
+
+// printEnd prints the closing sentence. A list of risks comes last, so that it stays on the screen.
+func (o layout) printEnd(p *printers.Printer, r *report.Plan) {
+	risks := o.riskLines(r)
+	switch {
+	case risks == nil:
+		printClosing(p, closing(r), r.Context)
+	case r.Context != "":
+		printLines(p, describeContext(r.Context).wrap(o.TerminalColumns(), 0))
+	}
 	if r.Disclaimer != "" {
 		p.Line(printers.Paint(p.Paint.Comment, o.Fit(printers.CleanCell(r.Disclaimer), 0)))
 	}
-	return p.Flush()
+	if risks != nil {
+		printLines(p, append(countChanges(r), piece{Text: ":"}).wrap(o.TerminalColumns(), 0))
+		printLines(p, risks)
+	}
+}
+
+func describeContext(context string) styled {
+	return styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
 }
 
 // printGroups prints the entries and the fields added by hand.
@@ -148,7 +167,7 @@ func printClosing(p *printers.Printer, sentence styled, context string) {
 	lines := sentence.wrap(columns, 0)
 	if context != "" {
 		last := len(lines) - 1
-		suffix := styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
+		suffix := describeContext(context)
 		joined := slices.Concat(lines[last], blanks(1), suffix)
 		if joined.width() <= columns {
 			lines[last] = joined
@@ -160,7 +179,9 @@ func printClosing(p *printers.Printer, sentence styled, context string) {
 }
 
 // closing sums up a plan in one sentence. It contains no text of the user.
-func closing(r *report.Plan) styled {
+func closing(r *report.Plan) styled { return append(countChanges(r), piece{Text: "."}) }
+
+func countChanges(r *report.Plan) styled {
 	var out styled
 	add := func(n int, words string, s style) {
 		if n > 0 {
@@ -215,7 +236,8 @@ func closing(r *report.Plan) styled {
 	if n := r.CountWarnings(); n > 0 {
 		out = append(out, piece{Text: ", "}, piece{wording.Count(n, "warning"), styleBad})
 	}
-	return append(out[1:], piece{Text: "."})
+	add(len(groupRisks(r).keys), "to check", styleUpdate)
+	return out[1:]
 }
 
 // urgentFirst sorts the entries of a document, which is read from the top.
@@ -227,7 +249,7 @@ func urgentFirst(entries []*entry) []*entry {
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
 func (o layout) documentNotes(r *report.Plan) []string {
 	var out []string
-	for _, line := range printers.RemarkLines(r.Remarks, o.Explain) {
+	for _, line := range printers.RemarkLines(slice.Reject(r.Remarks, plan.Finding.IsRisk), o.Explain) {
 		out = append(out, printers.CleanParagraph(o.Names.Shorten(line), "    "))
 	}
 	return append(out, o.Names.NoteLines(r, o.Options)...)

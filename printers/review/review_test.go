@@ -81,7 +81,7 @@ func TestSharedChangesNeverHideDrift(t *testing.T) {
 	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
 	text := shownBy(t, Review, 120, all...)
 	assert.Contains(t, text, "~ 999 ConfigMaps in shop")
-	assert.Regexp(t, `shop/o7 +1 field drifted\n  \* v +1.0 → 2.0  drift: author unknown`, text)
+	assert.Regexp(t, `shop/o7 +1 field drifted\n  \* v +"1.0" → "2.0"  drift: author unknown`, text)
 	assert.Less(t, strings.Count(text, "\n"), 10)
 }
 

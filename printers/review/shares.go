@@ -10,6 +10,8 @@ import (
 const (
 	// minSharers is the number of objects from which an equal change always gets a block.
 	minSharers = 3
+	// maxRepeatedRows take no more room twice than once in a block, with its title, its names and its empty line.
+	maxRepeatedRows = 3
 	// maxExceptions is the number of objects of a block that may lack one of its changes.
 	maxExceptions = 2
 )
@@ -64,15 +66,18 @@ func (o layout) takeEqualChanges(entries []*entry) []*share {
 	return nest(shares)
 }
 
-// isShorterAsBlock is false for one row of two objects that have entries anyway, since a block takes two more rows.
+// isShorterAsBlock is false for a few rows of two objects that have entries anyway. An object's changes then stand together.
 func (s share) isShorterAsBlock(hasOwnItems map[*entry]bool) bool {
 	if len(s.members) != minSharers-1 {
 		return len(s.members) >= minSharers
 	}
-	first := s.changes[0][0].item
-	isOneRow := len(s.changes) == 1 && first.hunk == nil && (first.brief != nil || formatInline(first.change, markdownColumns) != nil)
+	isLong := func(r repetition) bool {
+		first := r[0].item
+		return first.hunk != nil || (first.brief == nil && formatInline(first.change, markdownColumns) == nil)
+	}
+	isShort := len(s.changes) <= maxRepeatedRows && !slices.ContainsFunc(s.changes, isLong)
 	hasEntry := func(e *entry) bool { return hasOwnItems[e] || e.needsOwnLine() }
-	return !isOneRow || !hasEntry(s.members[0]) || !hasEntry(s.members[1])
+	return !isShort || !hasEntry(s.members[0]) || !hasEntry(s.members[1])
 }
 
 // nest moves the changes of a block into one that has the same objects and few more. So the names appear once, and

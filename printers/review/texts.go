@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -17,34 +16,7 @@ import (
 const (
 	// minBareRepeats is how often an edit must occur in a plan to be shown bare, without the lines around it.
 	minBareRepeats = 20
-	// minDocumentLines is the number of changed lines from which a text is also compared as YAML.
-	minDocumentLines = 20
 )
-
-// splitDocument compares a text in YAML or JSON field by field. It returns the changed fields if showing them takes less
-// than half as many lines as the hunks would, for example because blocks have moved. Otherwise it returns nil.
-func splitDocument(it item) []report.Change {
-	if !it.isText() || !it.change.IsRoutine() {
-		return nil
-	}
-	a, b := splitLines(it.change)
-	lines := 0
-	for _, e := range linediff.Compare(a, b) {
-		lines += e.A1 - e.A0 + e.B1 - e.B0
-	}
-	if lines < minDocumentLines {
-		return nil
-	}
-	changes, isComplete := it.change.SplitDocument()
-	rows := 0
-	for _, c := range changes {
-		rows += len(valueLines(c.Before)) + len(valueLines(c.After))
-	}
-	if !isComplete || 2*rows >= lines {
-		return nil
-	}
-	return changes
-}
 
 // editedText is a text with its edits. A line that replaces one other line is an edit of its own.
 type editedText struct {
@@ -79,7 +51,8 @@ func (t editedText) listRows(e linediff.Edit) []printers.Row {
 	return printers.NewRows(t.before[e.A0:e.A1], t.after[e.B0:e.B1], whole, 0)
 }
 
-// splitTexts replaces the item of each changed text with one item for each hunk.
+// splitTexts replaces the item of each changed text with one item for each hunk. JSON gets its fields instead, unless it has
+// an edit that occurs several times, which hunks say once.
 func (o layout) splitTexts(entries []*entry) {
 	texts := map[*item]editedText{}
 	repeats := map[changeKey]int{}
@@ -98,6 +71,11 @@ func (o layout) splitTexts(entries []*entry) {
 		var items []item
 		for i, it := range e.items {
 			t := texts[&e.items[i]]
+			isRepeated := func(key changeKey) bool { return repeats[key] >= minSharers }
+			if it.fields != nil && !slices.ContainsFunc(t.keys, isRepeated) {
+				items = append(items, it.fields...)
+				continue
+			}
 			if len(t.edits) == 0 {
 				items = append(items, it)
 				continue

@@ -34,7 +34,7 @@ var token = regexp.MustCompile(`(?s)[\pL\pN_.+-]{1,64}|.`)
 
 var (
 	base64Pattern  = regexp.MustCompile(`^[A-Za-z0-9+/]+=*$`)
-	literalPattern = regexp.MustCompile(`^(true|false|-?[0-9.]+)$`)
+	literalPattern = regexp.MustCompile(`^(true|false|null|-?[0-9]+(\.[0-9]+)?(e[-+]?[0-9]+)?)$`)
 	tagPattern     = regexp.MustCompile(`^[\w.+@…-]{1,160}$`)
 )
 
@@ -43,7 +43,7 @@ func flow(value any) string {
 	var parts []string
 	switch v := value.(type) {
 	case string:
-		return quoteUnclear(v, ",[]{}")
+		return quoteText(v, ",[]{}")
 	case source:
 		return string(v)
 	case []any:
@@ -58,6 +58,14 @@ func flow(value any) string {
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
 	return printers.CompactJSON(value)
+}
+
+// quoteText is quoteUnclear for a whole value, which must not look like another type either.
+func quoteText(text, marks string) string {
+	if literalPattern.MatchString(text) {
+		return strconv.Quote(text)
+	}
+	return quoteUnclear(text, marks)
 }
 
 // quoteUnclear quotes a text whose ends can't be seen, or that has one of the marks.
@@ -83,7 +91,7 @@ func isAmbiguous(text, marks string) bool {
 // formatValue returns a value on one line.
 func formatValue(s fields.Value) string {
 	if text, ok := s.V.(string); ok {
-		return quoteUnclear(text, "")
+		return quoteText(text, "")
 	}
 	return flow(s.V)
 }
@@ -92,20 +100,12 @@ func formatValue(s fields.Value) string {
 func formatValues(c report.Change) (before, after string) {
 	before = formatValue(c.Before)
 	after = formatValue(c.After)
-	if (before == after && before != hiddenValue) || changesType(c) {
+	if before == after && before != hiddenValue {
 		before = printers.CompactJSON(c.Before.V)
 		after = printers.CompactJSON(c.After.V)
 	}
 	short := wording.ShortenHashes(before, after)
 	return short[0], short[1]
-}
-
-// changesType reports whether a number or a boolean becomes a text that looks like one, or the reverse.
-func changesType(c report.Change) bool {
-	isLiteral := func(s fields.Value) bool { return s.OK && literalPattern.MatchString(formatValue(s)) }
-	_, wasText := c.Before.V.(string)
-	_, isText := c.After.V.(string)
-	return wasText != isText && isLiteral(c.Before) && isLiteral(c.After)
 }
 
 func isMultiline(s fields.Value) bool {

@@ -102,7 +102,7 @@ func (w *testbed) prepareFor(t *testing.T, limit time.Duration, args ...string) 
 	t.Cleanup(cancel)
 	s.command = exec.CommandContext(ctx, "sh", append([]string{"-c", script, "sh"}, args...)...)
 	s.command.Env = append(os.Environ(), "HOME="+w.home, "XDG_CACHE_HOME=", "KUBECONFIG="+w.kubeconfig, "TAZUNA_TEST_USER_AGENT="+s.agent)
-	s.command.Env = append(s.command.Env, "TAZUNA_DESTROY_EXECUTABLE=true")
+	s.command.Env = append(s.command.Env, "TAZUNA_DESTROY_EXECUTABLE=true", "TAZUNA_VIEW=text")
 	s.command.Stdout, s.command.Stderr = s.out, s.out
 	return s
 }

@@ -119,7 +119,7 @@ eventually 'kubectl get pods | grep -q CrashLoopBackOff'
 `
 )
 
-// asOnTerminal selects the view that the guides show.
+// asOnTerminal selects the view of status that the guides show.
 func asOnTerminal() []string { return []string{"TAZUNA_VIEW=changes"} }
 
 // guideReaders returns the guides whose commands need a cluster.

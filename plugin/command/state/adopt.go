@@ -56,6 +56,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 		},
 	}
 	o.View.AddFlags(cmd)
+	o.View.PreferText(cmd)
 	o.AddFlags(cmd)
 	options.AddEnvironmentFlag(cmd, &o.Run.Source)
 	f := flags.For(cmd)

@@ -29,6 +29,7 @@ func newSync(env *cli.Env) *cobra.Command {
 		},
 	}
 	o.write.AddApplyFlags(cmd)
+	o.write.View.PreferText(cmd)
 	options.AddRecordNamespaceFlag(cmd, env)
 	options.AcceptManifestArgument(cmd)
 	return cmd

@@ -50,7 +50,7 @@ func CheckOverview(view string) error {
 	return nil
 }
 
-// IsChanges reports whether a value of --view selects the changes view, which is the default on a terminal.
+// IsChanges reports whether a value of --view selects the changes view, if that is only the default on a terminal.
 func IsChanges(env *cli.Env, view string) bool {
 	return view == Changes || (view == "" && cli.IsTerminal(env.Out))
 }

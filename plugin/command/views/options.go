@@ -40,6 +40,8 @@ type Options struct {
 	Pager       string
 	// Table reduces all views except "changes" to the table of operations.
 	Table bool
+	// prefersText is set by PreferText.
+	prefersText bool
 	// Destroys is set for commands that delete all objects.
 	Destroys bool
 	// Concludes is set if an unchanged plan gets a closing line below its table.
@@ -70,7 +72,7 @@ func (o *Options) AddTextFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	o.IsGiven = cmd.Flags().Changed
 	f.StringVar(&o.Name, "view", "",
-		"Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default",
+		"Layout of the diff: changes (default), text (lines of YAML), "+otherViewsHelp,
 		flags.Output, flags.NotInPlan, flags.NotInUndo)
 	_ = cmd.Flags().SetAnnotation("view", hasAllViews, nil) // the flag exists
 	f.IntVar(&o.context, "context-lines", 2,
@@ -88,6 +90,14 @@ func (o *Options) AddTextFlags(cmd *cobra.Command) {
 	f.StringVar(&o.Pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never",
 		flags.Output, flags.NotInPlan, flags.NotInUndo)
 }
+
+// PreferText makes the view "text" the default without a terminal, as the original tool has it for the state commands.
+func (o *Options) PreferText(cmd *cobra.Command) {
+	o.prefersText = true
+	cmd.Flag("view").Usage = "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), " + otherViewsHelp
+}
+
+const otherViewsHelp = "fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default"
 
 // Validate refuses unknown views and flags that exclude each other.
 func (o *Options) Validate() error {
@@ -122,7 +132,7 @@ func (o *Options) write(ctx context.Context, env *cli.Env, r *report.Plan) error
 		heading := plan.Note(plan.TypeHistory, "%s", strings.Join(o.Heading, "\n"))
 		r.SetRemarks(append(plan.Findings{heading}, r.Remarks...))
 	}
-	r = o.dropNotesOnShownHooks(env, r)
+	r = o.dropNotesOnShownHooks(env, r).WithRisks()
 	if o.shortensDisclaimer(env) {
 		r = r.WithShortDisclaimer()
 	}
@@ -184,7 +194,7 @@ func (o *Options) showsHookEvents(env *cli.Env) bool {
 
 // shortensDisclaimer reports whether the output is the changes view or a comment, without --explain.
 func (o *Options) shortensDisclaimer(env *cli.Env) bool {
-	isChanges := o.Output.Format() == nil && IsChanges(env, o.Name) && !o.usesExternalDiff(env)
+	isChanges := o.Output.Format() == nil && o.isChanges(env) && !o.usesExternalDiff(env)
 	return !o.explain && (isChanges || o.Output.Value == OutputMarkdown)
 }
 
@@ -195,8 +205,11 @@ func (o *Options) usesExternalDiff(env *cli.Env) bool {
 // PrintMessages prints the warnings and notes of a plan to stderr.
 func (o *Options) PrintMessages(env *cli.Env, r *report.Plan) {
 	env.AddKinds(printers.ListRefs(r))
-	r = o.dropNotesOnShownHooks(env, r)
-	for _, line := range printers.RemarkLines(o.SelectDetails(r).Remarks, o.explain) {
+	remarks := o.SelectDetails(o.dropNotesOnShownHooks(env, r)).Remarks
+	if o.reviews(env) && !o.usesExternalDiff(env) { // it has a list of them
+		remarks = slice.Reject(remarks, plan.Finding.IsRisk)
+	}
+	for _, line := range printers.RemarkLines(remarks, o.explain) {
 		env.Remark(line)
 	}
 }
@@ -228,9 +241,13 @@ func noteRefusals(env *cli.Env, r *report.Plan) {
 	}
 }
 
+func (o *Options) isChanges(env *cli.Env) bool {
+	return IsChanges(env, o.Name) || (o.Name == "" && o.Output.Value == "" && !o.prefersText)
+}
+
 // reviews reports whether the output has the content of the view "changes".
 func (o *Options) reviews(env *cli.Env) bool {
-	return IsChanges(env, o.Name) || o.Output.Value == OutputMarkdown || o.Output.Value == OutputHTML
+	return o.isChanges(env) || o.Output.Value == OutputMarkdown || o.Output.Value == OutputHTML
 }
 
 // IsBrief reports whether the output only lists the objects.
@@ -254,6 +271,7 @@ func (o *Options) PrintOptions(env *cli.Env) (printers.Options, error) {
 	p.Context = o.context
 	p.LineNumbers = o.lineNumbers
 	p.ShowIgnored = o.ShowIgnored
+	p.ShowsNewWhole = o.Output.Value == "" && !cli.IsTerminal(env.Out)
 	if o.reviews(env) && !o.IsGiven("context-lines") {
 		p.Context = 1
 	}

@@ -47,7 +47,7 @@ func foldSections(
 			s.Environments = append(s.Environments, names[i])
 		}
 		if r != nil {
-			s.Print = func(p printers.Options) error { return printer(r, p) }
+			s.Print = func(p printers.Options) error { return printer(r.WithRisks(), p) }
 		}
 		sections = append(sections, s)
 	}

@@ -160,6 +160,7 @@ func toProgressEvent(ev apply.Event) progress.Event {
 	}
 	out.Differences = ev.Differences
 	out.IsSuspended = ev.IsSuspended
+	out.IsRoutine = ev.IsRoutine
 	if ev.Kind != "" {
 		out.Object = eventObject(ev.Ref())
 	}

@@ -61,6 +61,8 @@ type Event struct {
 	Ready bool
 	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
 	IsSuspended bool
+	// IsRoutine is set for an EventWaiting that names no fault. Lines of progress leave it out.
+	IsRoutine bool
 	// Stuck is set if the new Pods of the object keep failing, see wait.StuckPolicy.
 	Stuck bool
 	// IsStall is set for a warning that names the held steps. If the object fails, the error of the run repeats them.

@@ -16,7 +16,7 @@ type PendingObject struct {
 	Elapsed time.Duration
 }
 
-// heartbeat reports the pending objects whenever there was no event for some time. So the user sees
+// heartbeat reports the pending objects whenever there were only routine events for some time. So the user sees
 // that the run is alive.
 func (r *run) heartbeat() {
 	every := r.exec.Heartbeat

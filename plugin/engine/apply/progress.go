@@ -4,11 +4,13 @@ import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 
 // send completes an event and passes it to the receiver.
 func (r *run) send(e Event) {
-	r.lastEvent = r.clock.Now()
+	e.Time = r.clock.Now()
+	if !e.IsRoutine {
+		r.lastEvent = e.Time
+	}
 	if r.exec.Events == nil {
 		return
 	}
-	e.Time = r.lastEvent
 	e.Settled = max(0, r.total-r.open)
 	e.Total = r.total
 	r.exec.Events(e)

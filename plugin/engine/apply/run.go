@@ -61,7 +61,7 @@ type run struct {
 	interrupted  bool
 	timedOut     bool
 	failedFast   bool
-	lastEvent    time.Time // time of the last event
+	lastEvent    time.Time // time of the last event that isn't routine
 	// hasReportedUnread is set after a warning that the last checks couldn't read something.
 	hasReportedUnread bool
 	// hasNewTrouble is set while announceStall has something to check.

@@ -128,6 +128,7 @@ func (r *run) handleWaitReport(report wait.Report) {
 		e := r.newEvent(n, EventWaiting, explanation{reason: report.Reason, details: report.Details})
 		e.Ready = false
 		e.Provisional = report.IsProvisional
+		e.IsRoutine = report.Type == wait.Waiting && !report.HasFault
 		r.send(e)
 	case wait.Cleared:
 		r.sendOutcome(n)

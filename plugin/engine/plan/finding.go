@@ -39,6 +39,8 @@ type Finding struct {
 	Severity     Severity       `json:"severity"`
 	// Message is only masked in a report. The message of an effect begins with Object.String and a blank.
 	Message string `json:"message"`
+	// Risk is only set for TypeRisk. Its message begins with Object.String and a blank.
+	Risk Risk `json:"risk,omitempty"`
 	// Accepted is set if the user accepts the finding. It then stops no run.
 	Accepted bool `json:"accepted,omitempty"`
 	// HasFailed is set if the cause of SeverityNotChecked is a failed read, and not a missing right.
@@ -178,6 +180,9 @@ func (f Finding) Weight() Severity {
 func (f Finding) IsMistake() bool {
 	return f.Severity == SeverityWarning || f.Severity == SeverityCaution
 }
+
+// IsRisk reports whether the finding names a change that deserves a look.
+func (f Finding) IsRisk() bool { return f.Type == TypeRisk }
 
 // IsDetail reports whether the finding only explains.
 func (f Finding) IsDetail() bool { return f.Severity == SeverityDetail }

@@ -39,6 +39,7 @@ const (
 	TypeHistory         = "history"
 	TypeHook            = "hook"
 	TypeImage           = "image"
+	TypeRisk            = "risk"
 	TypeKeptSet         = "kept-set"
 	TypeInput           = "input"
 	TypeLock            = "lock"
@@ -52,4 +53,21 @@ const (
 	TypeSecret          = "secret"
 	TypeTarget          = "target"
 	TypeUnusedValue     = "unused-value"
+)
+
+// Risk says why a change deserves a look. It stops nothing.
+type Risk string
+
+// The risks of a finding with TypeRisk.
+const (
+	RiskPrivilege    Risk = "privilege"
+	RiskLostProbe    Risk = "lost-probe"
+	RiskLostLimit    Risk = "lost-limit"
+	RiskPolicy       Risk = "policy"
+	RiskOpened       Risk = "opened"
+	RiskEmptySecret  Risk = "empty-secret"
+	RiskLowerVersion Risk = "lower-version"
+	RiskMajorVersion Risk = "major-version"
+	RiskPermission   Risk = "permission"
+	RiskLostField    Risk = "lost-field"
 )

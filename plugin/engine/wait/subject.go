@@ -82,6 +82,10 @@ func (s *subject) describe() string {
 	return s.describeLastState()
 }
 
+func (s *subject) hasFault() bool {
+	return s.isStuck || s.podReason != "" || s.freshness.err != nil || (s.latest != nil && readiness.TroubleSuffix(s.latest) != "")
+}
+
 // describeLastState is describe for the last state that the run has read.
 func (s *subject) describeLastState() string {
 	if s.podReason == "" {

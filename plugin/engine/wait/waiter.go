@@ -134,6 +134,7 @@ func (t *step) whileWaiting(s *subject, d time.Duration, ring func(*step)) {
 func (t *step) report(s *subject, r Report) {
 	r.ID = s.ID
 	r.IsStuck = s.isStuck
+	r.HasFault = s.hasFault()
 	t.Reports = append(t.Reports, r)
 }
 

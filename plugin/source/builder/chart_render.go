@@ -104,13 +104,18 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	of.OverriddenKeys = overriddenKeys
-	of.ValuesOfFiles = fromFiles
-	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
-	withoutFlags := request
-	withoutFlags.Values = fromFiles
-	of.FindValuesWithoutFlags = sync.OnceValues(func() (map[string]any, error) { return c.FindFinalValues(withoutFlags) })
+	of.setValues(c, request, fromFiles)
 	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues, FromFiles: fromFiles})
 	return all, nil
+}
+
+// setValues lets a release tell its final values, with and without --set and its variants.
+func (r *Release) setValues(c *chart.Chart, request chart.Request, fromFiles map[string]any) {
+	r.ValuesOfFiles = fromFiles
+	r.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
+	withoutFlags := request
+	withoutFlags.Values = fromFiles
+	r.FindValuesWithoutFlags = sync.OnceValues(func() (map[string]any, error) { return c.FindFinalValues(withoutFlags) })
 }
 
 func (b Builder) checkDependencies(ctx context.Context, r release, c *chart.Chart) []object.Warning {

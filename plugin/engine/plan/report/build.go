@@ -170,6 +170,7 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	out.Before, out.After = masker.Pair(hideAdded(before, o, masker), hideAdded(after, o, masker))
 	out.After = o.WithoutGenerated(out.After)
+	out.emptiedKeys = listEmptiedKeys(before, after, out.After)
 	if plan.HasGeneratedName(o.Desired) {
 		out.Name = plan.GeneratedValue
 	}

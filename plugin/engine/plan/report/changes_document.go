@@ -1,18 +1,20 @@
 package report
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
 var wordPattern = regexp.MustCompile(`[\pL\pN_]+`)
 
-// SplitDocument compares a text in YAML or JSON field by field, so that moved items find their old selves.
+// SplitDocument compares a text in YAML field by field, so that moved items find their old selves.
 // isComplete is false for other texts, and if the fields would hide a changed word, as in a comment.
 func (c Change) SplitDocument() (changes []Change, isComplete bool) {
 	before, after, _ := c.Texts()
@@ -24,12 +26,8 @@ func (c Change) SplitDocument() (changes []Change, isComplete bool) {
 	if err != nil {
 		return nil, false
 	}
-	switch {
-	case asMap(oldValue) != nil && asMap(newValue) != nil:
-		changes = walker{isCustom: true}.walkMaps(c.Path, asMap(oldValue), asMap(newValue))
-	case asList(oldValue) != nil && asList(newValue) != nil:
-		changes = walker{isCustom: true}.walkList(c.Path, asList(oldValue), asList(newValue))
-	default:
+	changes, isCompared := walkDocuments(c.Path, oldValue, newValue)
+	if !isCompared {
 		return nil, false
 	}
 	unexplained := countChangedWords(before, after)
@@ -66,4 +64,40 @@ func listComments(text string) string {
 	}
 	slices.Sort(comments)
 	return strings.Join(comments, "\n")
+}
+
+// SplitJSON compares two texts of JSON by their values. isJSON is false for other texts.
+func (c Change) SplitJSON() (changes []Change, isJSON bool) {
+	before, after, _ := c.Texts()
+	oldValue := decodeJSON(before)
+	newValue := decodeJSON(after)
+	changes, isJSON = walkDocuments(c.Path, oldValue, newValue)
+	for i := range changes {
+		changes[i].Difference = c.Difference
+	}
+	return changes, isJSON
+}
+
+// decodeJSON returns nil for other texts, and for JSON that repeats a key.
+func decodeJSON(text string) any {
+	trimmed := strings.TrimSpace(text)
+	if (!strings.HasPrefix(trimmed, "{") && !strings.HasPrefix(trimmed, "[")) || !jsontext.Value(trimmed).IsValid() {
+		return nil
+	}
+	document, err := object.DecodeJSON([]byte(`{"value":` + trimmed + "}"))
+	if err != nil {
+		return nil
+	}
+	return document["value"]
+}
+
+// walkDocuments only compares two mappings or two lists.
+func walkDocuments(path Path, before, after any) (changes []Change, isCompared bool) {
+	switch {
+	case asMap(before) != nil && asMap(after) != nil:
+		return walker{isCustom: true}.walkMaps(path, asMap(before), asMap(after)), true
+	case asList(before) != nil && asList(after) != nil:
+		return walker{isCustom: true}.walkList(path, asList(before), asList(after)), true
+	}
+	return nil, false
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
@@ -63,25 +64,64 @@ func listByPosition(list []any, titleKeys map[string]int) []*listItem {
 func (item *listItem) readText() string { return item.text }
 
 // rankTitleKeys rates how well each field names the items of a list. A field that calls itself a name is best.
-// Then comes the one with the most different values.
+// Then comes the one with the most different values, and then the one that most items have.
 func rankTitleKeys(list []any) map[string]int {
 	type keyValue struct{ key, value string }
 	seen := map[keyValue]bool{}
 	ranks := map[string]int{}
+	holders := map[string]int{}
 	for _, item := range list {
-		for key, value := range asMap(item) {
-			text, _ := value.(string)
-			if seen[keyValue{key, text}] || !namePattern.MatchString(text) {
+		for key, text := range listTitles(asMap(item)) {
+			holders[key]++
+			if seen[keyValue{key, text}] {
 				continue
 			}
 			seen[keyValue{key, text}] = true
-			if ranks[key] == 0 && strings.HasSuffix(strings.ToLower(key), "name") {
+			if ranks[key] == 0 && (key == "title" || strings.HasSuffix(strings.ToLower(key), "name")) {
 				ranks[key] = len(list)
 			}
 			ranks[key]++
 		}
 	}
+	for key, rank := range ranks {
+		ranks[key] = rank*(len(list)+1) + holders[key]
+	}
 	return ranks
+}
+
+const (
+	// nestingMark joins the keys on the way to a nested field. maxTitleDepth limits their number.
+	nestingMark   = "\x00"
+	maxTitleDepth = 4
+	maxTitleBytes = 80
+)
+
+// listTitles returns the texts that could name an item, by their fields. It only looks below an item that has none itself.
+// The first item of a nested list stands for that list.
+func listTitles(item map[string]any) map[string]string {
+	titles := map[string]string{}
+	level := item
+	for range maxTitleDepth {
+		below := map[string]any{}
+		for key, value := range level {
+			text, _ := value.(string)
+			isTitle := key == "title" && text != "" && len(text) <= maxTitleBytes && !strings.Contains(text, "\n") && !mask.HasPlaceholder(text)
+			if isTitle || namePattern.MatchString(text) {
+				titles[key] = text
+			}
+			if list := asList(value); len(list) > 0 {
+				value = list[0]
+			}
+			for inner, nested := range asMap(value) {
+				below[key+nestingMark+inner] = nested
+			}
+		}
+		if len(titles) > 0 {
+			break
+		}
+		level = below
+	}
+	return titles
 }
 
 // findTitle returns the value that names an item best, or "".
@@ -91,10 +131,10 @@ func findTitle(item map[string]any, ranks map[string]int) string {
 	}
 	title := ""
 	best := 0
-	for _, key := range fields.SortedKeys(item) {
-		text, _ := item[key].(string)
-		if ranks[key] > best && namePattern.MatchString(text) {
-			title = text
+	titles := listTitles(item)
+	for _, key := range fields.SortedKeys(titles) {
+		if ranks[key] > best {
+			title = titles[key]
 			best = ranks[key]
 		}
 	}

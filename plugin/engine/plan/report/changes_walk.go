@@ -134,7 +134,7 @@ func (w walker) walkItem(list Path, old, item *listItem) []Change {
 		return append(w.walkMaps(path, old.key, item.key), changes...)
 	}
 	key := fields.SortedKeys(item.key)[0]
-	return slices.Insert(changes, 0, Change{Path: path, Before: fields.Some(old.name), After: fields.Some(item.name), ItemKey: key})
+	return slices.Insert(changes, 0, Change{Path: path, Before: fields.Some(old.key[key]), After: fields.Some(item.key[key]), ItemKey: key})
 }
 
 // withoutKey returns an item without the key that its path shows.
@@ -147,7 +147,7 @@ func withoutKey(item any, key string) map[string]any {
 // findItemKey returns a field that names the items of both lists, or "". It needn't be a
 // key in the schema, and the list needn't have keys there.
 func findItemKey(a, b []any) string {
-	for _, key := range []string{"name", "mountPath", "containerPort", "port", "key", "host", "path", "type"} {
+	for _, key := range []string{"name", "title", "mountPath", "containerPort", "port", "key", "host", "path", "type"} {
 		if len(indexBy(a, key)) == len(a) && len(indexBy(b, key)) == len(b) {
 			return key
 		}

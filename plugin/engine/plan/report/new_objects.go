@@ -77,6 +77,19 @@ func (o Object) SinceSimilar() Object {
 	return o
 }
 
+// SinceEmpty returns a new object as a change of one that has only its kind and its name.
+func (o Object) SinceEmpty() Object {
+	metadata := map[string]any{}
+	for _, key := range []string{"name", "namespace"} {
+		if value, exists := asMap(o.After["metadata"])[key]; exists {
+			metadata[key] = value
+		}
+	}
+	o.Before = map[string]any{"apiVersion": o.After["apiVersion"], "kind": o.After["kind"], "metadata": metadata}
+	o.Differences = nil
+	return o
+}
+
 // FollowsName reports whether a change since Similar only puts the new name into a label or into the selector of the object.
 func (o Object) FollowsName(c Change) bool {
 	before, after, isText := c.Texts()
@@ -112,8 +125,10 @@ func (o Object) ListHostAccess() []Fact {
 			paths = append(paths, fields.TextAt(volume, "hostPath", "path"))
 		}
 	}
-	all := []Fact{{Label: "privileged container", Values: privileged}, {Values: namespaces}, {Label: "hostPath", Values: paths}}
+	all := []Fact{{Label: privilegedLabel, Values: privileged}, {Values: namespaces}, {Label: "hostPath", Values: paths}}
 	return slices.DeleteFunc(all, func(f Fact) bool { return f.Values == nil })
 }
+
+const privilegedLabel = "privileged container"
 
 func listHostNamespaces() []string { return []string{"hostNetwork", "hostPID", "hostIPC"} }

@@ -117,6 +117,8 @@ type Object struct {
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
 	// Similar is set for a new object that resembles one that has left the files. A report from JSON doesn't have it.
 	Similar *Similar `json:"-"`
+	// emptiedKeys are those of a Secret whose values become empty.
+	emptiedKeys []string
 	// IsAddition is set for a new object unless the run is the first installation of its manifest.
 	IsAddition bool `json:"-"`
 	// HookEvents are the events at which the object runs as a hook of a chart.

@@ -1,36 +1,141 @@
 package report
 
 import (
-	"regexp"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-var (
-	// versionPattern matches a text that ends with a semantic version: its prefix, its numbers and its suffix.
-	versionPattern = regexp.MustCompile(`^(\S*?[-:/=@_]|)v?(\d{1,9}\.\d{1,9}\.\d{1,9})([-+@][\w.:@+-]*|)$`)
-	// tagVersionPattern is versionPattern for the tag of an image, which may lack the minor and the patch number.
-	tagVersionPattern = regexp.MustCompile(`^()v?(\d{1,4}(?:\.\d{1,9}){0,2})([-+].*|)$`)
-	preReleasePattern = regexp.MustCompile(`^-(alpha|beta|rc)`)
-)
-
-// IsRisky reports whether a change takes a safeguard from a workload, changes a disruption budget or a NetworkPolicy,
-// or lowers a version.
+// IsRisky reports whether a change ranks above the others of its object. Permissions keep their order.
 func (o Object) IsRisky(c Change) bool {
-	isPolicy := o.Kind == "NetworkPolicy" || o.Kind == "PodDisruptionBudget"
-	switch {
-	case len(c.Path) == 0:
-		return false
-	case c.LowersVersion():
-		return true
-	case c.Path[0].Name != "spec" || o.IsDefinition():
-		return false
+	r, isRisk := o.findRisk(c)
+	return (isRisk && r.kind != plan.RiskPermission) || c.LowersVersion() || (o.isInWorkloadSpec(c) && c.weakensSecurity())
+}
+
+// findRisk leaves out the version labels, which many objects share, and what listNewPrivileges finds.
+func (o Object) findRisk(c Change) (found risk, isRisk bool) {
+	if len(c.Path) == 0 || c.Reordered || c.Difference.Verdict == plan.VerdictRelease {
+		return risk{}, false
 	}
-	return isPolicy || c.losesProbe() || c.losesLimit() || c.weakensSecurity()
+	key := c.Path[len(c.Path)-1].Name
+	switch {
+	case o.IsDefinition():
+		return o.findSchemaRisk(c)
+	case c.IsPermission && c.After.OK && !c.IsCovered:
+		return risk{kind: plan.RiskPermission, format: "grants new permissions"}, true
+	case o.isBinding() && c.After.OK && (c.Path[0].Name == "subjects" || c.Path[0].Name == "roleRef"):
+		return risk{kind: plan.RiskPermission, format: "grants new permissions"}, true
+	case c.After.V == "" && mask.HasPlaceholder(fmt.Sprint(c.Before.V)) && o.emptiedKeys == nil:
+		return newEmptiedRisk(c.nameField()), true
+	case c.LowersVersion() && !c.IsVersionLabel():
+		return risk{plan.RiskLowerVersion, "gets a lower version of %s", c.describeVersions()}, true
+	case c.raisesMajorVersion():
+		return risk{plan.RiskMajorVersion, "gets a new major version of %s", c.describeVersions()}, true
+	case !o.isInWorkloadSpec(c):
+		return risk{}, false
+	case o.Kind == "NetworkPolicy" || o.Kind == "PodDisruptionBudget":
+		return risk{plan.RiskPolicy, "changes its %s", c.Path[min(1, len(c.Path)-1)].Name}, true
+	case c.losesProbe():
+		return risk{plan.RiskLostProbe, "loses its %s probe", strings.TrimSuffix(key, "Probe")}, true
+	case c.losesLimit() && (key == "limits" || key == "resources"):
+		return risk{kind: plan.RiskLostLimit, format: "loses its limits"}, true
+	case c.losesLimit():
+		return risk{plan.RiskLostLimit, "loses its %s limit", key}, true
+	case c.weakensSecurity() && !c.onlyGrantsHostAccess():
+		return risk{plan.RiskPrivilege, "weakens %s", c.nameSecurityField()}, true
+	}
+	return risk{}, false
+}
+
+// isInWorkloadSpec is also true for the spec of a policy or a custom resource.
+func (o Object) isInWorkloadSpec(c Change) bool {
+	return len(c.Path) > 0 && c.Path[0].Name == "spec" && !o.IsDefinition()
+}
+
+func (o Object) isBinding() bool {
+	return (o.Kind == "RoleBinding" || o.Kind == "ClusterRoleBinding") && strings.HasPrefix(o.APIVersion, "rbac.authorization.k8s.io/")
+}
+
+func (o Object) findSchemaRisk(c Change) (found risk, isRisk bool) {
+	place, isInSchema := o.LocateInSchema(c.Path)
+	switch {
+	case o.LosesField(c) && !isInSchema:
+		return risk{kind: plan.RiskLostField, format: "loses a version"}, true
+	case o.LosesField(c) && len(place.Fields) > 0:
+		return risk{plan.RiskLostField, lostFieldsFormat, strings.Join(place.Fields, ".")}, true
+	case isInSchema && place.readKeyword() == "enum" && len(place.Keyword) == 2 && c.Before.OK && len(place.Fields) > 0:
+		return risk{plan.RiskLostField, "no longer allows %s", fmt.Sprint(place.Fields[len(place.Fields)-1], " ", c.Before.V)}, true
+	}
+	return risk{}, false
+}
+
+func newEmptiedRisk(name string) risk { return risk{plan.RiskEmptySecret, "%s is now empty", name} }
+
+// listEmptiedKeys compares the unmasked versions of a Secret. It only names keys that the masked one shows.
+func listEmptiedKeys(before, after, masked map[string]any) (keys []string) {
+	if !object.IsSecret(after) || before == nil {
+		return nil
+	}
+	old := fields.MapAt(object.FoldStringData(before), "data")
+	next := fields.MapAt(object.FoldStringData(after), "data")
+	for _, key := range fields.Keys(fields.MapAt(masked, "data"), fields.MapAt(masked, "stringData")) {
+		if fields.TextAt(old, key) != "" && next[key] == "" {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// nameField returns the last key of a path, or the name of a variable.
+func (c Change) nameField() string {
+	n := len(c.Path)
+	if n > 1 && c.Path[n-1].Name == "value" {
+		n--
+	}
+	return c.Path[n-1].Name
+}
+
+func (c Change) nameSecurityField() string {
+	if c.Path.hasKey("capabilities") {
+		return "capabilities"
+	}
+	return c.nameField()
+}
+
+// onlyGrantsHostAccess reports whether listNewPrivileges says all about a change.
+func (c Change) onlyGrantsHostAccess() bool {
+	key := c.nameField()
+	isOnlyPrivileged := len(asMap(c.After.V)) == 1 && asMap(c.After.V)["privileged"] == true
+	return c.After.OK && (key == "privileged" || isOnlyPrivileged || slices.Contains(listHostNamespaces(), key))
+}
+
+// listNewPrivileges compares whole Pods, so it also finds those of a new container or a new object.
+func (o Object) listNewPrivileges() (risks []risk) {
+	earlier := map[[2]any]bool{}
+	for _, f := range (Object{After: o.Before}).ListHostAccess() {
+		for _, value := range f.Values {
+			earlier[[2]any{f.Label, value}] = true
+		}
+	}
+	for _, f := range o.ListHostAccess() {
+		for _, value := range f.Values {
+			switch {
+			case earlier[[2]any{f.Label, value}]:
+			case f.Label == privilegedLabel && o.Before == nil:
+				risks = append(risks, risk{kind: plan.RiskPrivilege, format: "is privileged"})
+			case f.Label == privilegedLabel:
+				risks = append(risks, risk{kind: plan.RiskPrivilege, format: "becomes privileged"})
+			default:
+				risks = append(risks, risk{plan.RiskPrivilege, "gets %s", strings.TrimSpace(fmt.Sprint(f.Label, " ", value))})
+			}
+		}
+	}
+	return risks
 }
 
 func (c Change) isRemoval() bool { return c.Before.V != nil && c.After.V == nil }
@@ -85,40 +190,4 @@ func grantsPrivilege(key string, value any) bool {
 		return len(asList(value)) > 0
 	}
 	return value == "Unconfined"
-}
-
-// LowersVersion reports whether a change replaces a semantic version with a lower one, also in the tag of an image.
-func (c Change) LowersVersion() bool {
-	if before, after, isMove := c.ReadTagMove(); isMove {
-		return isLowerVersion(tagVersionPattern, before.Tag, after.Tag)
-	}
-	before, after, isText := c.Texts()
-	return isText && isLowerVersion(versionPattern, before, after)
-}
-
-// isLowerVersion only compares the numbers that both versions have. A suffix such as -alpine is no pre-release.
-func isLowerVersion(pattern *regexp.Regexp, before, after string) bool {
-	old := pattern.FindStringSubmatch(before)
-	next := pattern.FindStringSubmatch(after)
-	if old == nil || next == nil || old[1] != next[1] {
-		return false
-	}
-	oldNumbers := parseNumbers(old[2])
-	newNumbers := parseNumbers(next[2])
-	shared := min(len(oldNumbers), len(newNumbers))
-	order := slices.Compare(newNumbers[:shared], oldNumbers[:shared])
-	if order == 0 && preReleasePattern.MatchString(next[3]) {
-		return kinds.IsHigherVersion(old[2]+old[3], next[2]+next[3])
-	}
-	return order < 0
-}
-
-func parseNumbers(version string) []int {
-	var numbers []int
-	for part := range strings.SplitSeq(version, ".") {
-		if n, err := strconv.Atoi(part); err == nil {
-			numbers = append(numbers, n)
-		}
-	}
-	return numbers
 }
