@@ -106,6 +106,7 @@ func (w *progressWriter) receive(e apply.Event) {
 	if w.reasonsShown && (e.Op == plan.OpRefuse || e.Op == plan.OpBlocked || e.Op == plan.OpError) {
 		e.Reason = run.SeeAbove
 	}
+	e.IsRoutine = e.IsRoutine && !w.explains
 	isShown := !e.Provisional && (!e.IsMinor || w.explains)
 	if w.stream || isShown {
 		w.write(toProgressEvent(e))

@@ -17,7 +17,7 @@ func TestHeartbeatIsSentWithoutOtherEvents(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Heartbeat = 30 * time.Second
 		begun := time.Now()
-		// An event is sent after 20 s, so the next heartbeat follows at 50 s.
+		// The routine event after 20 s gets no line, so it doesn't delay the heartbeat.
 		time.AfterFunc(20*time.Second, func() { h.cluster.change("Job x/j", started) })
 		time.AfterFunc(100*time.Second, func() { h.cluster.change("Job x/j", complete) })
 		h.run(creates(t, aJob+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: x}}")...)
@@ -34,7 +34,7 @@ func TestHeartbeatIsSentWithoutOtherEvents(t *testing.T) {
 				assert.Equal(t, "not complete: 1 active, 0 succeeded, 0 failed", e.Pending[0].Reason)
 			}
 		}
-		assert.Equal(t, []time.Duration{50 * time.Second, 80 * time.Second}, at)
+		assert.Equal(t, []time.Duration{30 * time.Second, 60 * time.Second, 90 * time.Second}, at)
 	})
 }
 

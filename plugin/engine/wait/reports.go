@@ -73,7 +73,7 @@ type Report struct {
 	Live *unstructured.Unstructured
 	// IsStuck is set while the new Pods of the subject keep failing.
 	IsStuck bool
-	// HasFault is set if the Pods of the subject have a trouble, or if its last read has failed.
+	// HasFault is set if the subject or its Pods have a trouble, or if its last read has failed.
 	HasFault bool
 	// IsResumable is set for Began if the next run must continue an unfinished wait.
 	IsResumable bool

@@ -83,7 +83,10 @@ func (s *subject) describe() string {
 }
 
 func (s *subject) hasFault() bool {
-	return s.isStuck || s.podReason != "" || s.freshness.err != nil || (s.latest != nil && readiness.TroubleSuffix(s.latest) != "")
+	if s.isStuck || s.podReason != "" || s.freshness.err != nil || s.failing.condition != "" {
+		return true
+	}
+	return s.latest != nil && (readiness.TroubleSuffix(s.latest) != "" || readiness.FindCondition(s.latest.Object, "ReplicaFailure").Status == "True")
 }
 
 // describeLastState is describe for the last state that the run has read.
