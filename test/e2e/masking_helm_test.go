@@ -44,17 +44,17 @@ func TestMaskingOfHelmReleases(t *testing.T) {
 		w := newMasking(t, s, seed)
 		w.plantInHelm(t)
 		for line, wanted := range map[string]string{
-			"status --view changes --all -v=8":        "kubectl-patch",
-			"status job/job-2":                        "denied for",
-			"status --tree -o json":                   "dependents",
-			"logs -v=8":                               "denied for",
-			"state drift --view changes":              "data.open",
-			"state drift -o json":                     "data.open",
-			"history -o json":                         "rotated",
-			"history --revision 1 -o json":            "public",
-			"history --revision 2 --context-lines=-1": "public",
-			"history --revision 2 -o markdown":        "ConfigMap",
-			"history --revision 2 -o json":            w.namespace + "/a:1",
+			"status --view changes --all -v=8":                    "kubectl-patch",
+			"status job/job-2":                                    "denied for",
+			"status --tree -o json":                               "dependents",
+			"logs -v=8":                                           "denied for",
+			"state drift --view changes":                          "data.open",
+			"state drift -o json":                                 "data.open",
+			"history -o json":                                     "rotated",
+			"history --revision 1 -o json":                        "public",
+			"history --revision 2 --view text --context-lines=-1": "public",
+			"history --revision 2 -o markdown":                    "ConfigMap",
+			"history --revision 2 -o json":                        w.namespace + "/a:1",
 		} {
 			shown := w.exec(t, nil, append(strings.Fields(line), "--from", "helm", "-n", w.namespace)...)
 			assert.Contains(t, shown.stdout, wanted, "%s: %s", line, shown.stderr)
@@ -63,7 +63,7 @@ func TestMaskingOfHelmReleases(t *testing.T) {
 			"-o json -v=8",
 			"--view changes --explain --show-ignored",
 			"--reuse-values --set password=" + w.keep(w.word(12)) + " -o markdown",
-			"--set password=first-new,plain=" + w.keep(w.word(12)) + ",hooked=" + w.keep(w.word(12)) + " --context-lines=-1",
+			"--set password=first-new,plain=" + w.keep(w.word(12)) + ",hooked=" + w.keep(w.word(12)) + " --view text --context-lines=-1",
 		} {
 			shown := w.exec(t, nil, append([]string{"diff", "web", "--from", "helm", "--chart", filepath.Join(w.home, "chart")}, strings.Fields(flags)...)...)
 			assert.Contains(t, shown.stdout, "job-3", "%s: %s", flags, shown.stderr)
