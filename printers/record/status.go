@@ -2,6 +2,7 @@ package record
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -141,6 +142,18 @@ func (s *Status) Print(o printers.Options) error {
 	return p.Flush()
 }
 
+// describeChange returns the lines of an object, or "" if they are the same as before. before may be nil.
+func (p *printer) describeChange(before, after *facts.ObjectStatus) string {
+	if reflect.DeepEqual(before, after) { // that is much faster, and true for most objects
+		return ""
+	}
+	text := p.objectStatus(*after)
+	if before != nil && text == p.objectStatus(*before) {
+		return ""
+	}
+	return text
+}
+
 func (p *printer) objectStatus(o facts.ObjectStatus) string {
 	o = withCauseFirst(o)
 	text := printers.Paint(p.statusColor(o.Status), fmt.Sprintf("%-9s", printers.CleanCell(o.Status))) +
@@ -192,18 +205,17 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 		manifest string
 		facts.Resource
 	}
-	former := map[key]facts.ObjectStatus{}
+	former := make(map[key]*facts.ObjectStatus, before.Total)
 	for _, m := range before.Manifests {
-		for _, object := range m.Objects {
-			former[key{formatManifest(m), object.Resource}] = object
+		for i, object := range m.Objects {
+			former[key{formatManifest(m), object.Resource}] = &m.Objects[i]
 		}
 	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
-		for _, object := range m.Objects {
+		for i, object := range m.Objects {
 			at := key{formatManifest(m), object.Resource}
-			line := p.objectStatus(object)
-			if line != p.objectStatus(former[at]) {
+			if line := p.describeChange(former[at], &m.Objects[i]); line != "" {
 				p.Line(printers.CleanCell(formatManifest(m)), ": ", line)
 			}
 			delete(former, at)

@@ -117,9 +117,9 @@ func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string
 }
 
 // explainObject adds the steps of an object, its cause and the advice. c may be nil.
-func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands, remedies facts.Remedies) {
+func explainObject(o *facts.ObjectStatus, steps []string, c *foundCause, commands cause.Commands, remedies facts.Remedies) {
 	const exists = "exists"
-	names := append([]string{"recorded", exists}, cause.Steps(o.Live)...)
+	names := append([]string{"recorded", exists}, steps...)
 	advice := cause.Advice{Next: "nothing to do"}
 	switch {
 	case len(o.Warnings) > 0:

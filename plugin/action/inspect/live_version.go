@@ -5,10 +5,11 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -18,29 +19,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// listLiveImages returns ManifestStatus.Images. It sends no request.
-func (r *Set) listLiveImages(rec *state.Record, live map[state.Key]inventory.Found) []string {
-	masker := r.Loader.Masker(false)
-	masker = masker.WithSecrets(r.source.Secrets(rec.Address()))
-	main := sets.New[string]()
-	all := sets.New[string]()
-	for _, e := range rec.Entries {
-		u := live[e.Key].Object
-		if u == nil {
-			continue
-		}
-		ownRules := slices.Concat(rules.MaskRulesFor(&r.Rules, u.Object), e.MaskRules())
-		mainImage := findMainImage(e, u.Object)
-		for image, shown := range maskImages(masker.WithRules(ownRules), u.Object) {
-			all.Insert(shown)
-			if image == mainImage {
-				main.Insert(shown)
-			}
-		}
-	}
-	return slices.Concat(sets.List(main), sets.List(all.Difference(main)))
-}
-
 // findMainImage returns the image of the first container of a workload that keeps running, or "".
 func findMainImage(e state.Entry, body map[string]any) string {
 	ref := e.Key.Ref()
@@ -49,6 +27,32 @@ func findMainImage(e state.Entry, body map[string]any) string {
 		return ""
 	}
 	return fields.TextAt(containers[0], "image")
+}
+
+// liveImages are the masked images of an object. main is empty if the object has no main image.
+type liveImages struct {
+	main string
+	all  []string
+}
+
+func (r *Set) findLiveImages(masker mask.Masker, e state.Entry, u *unstructured.Unstructured) liveImages {
+	if u == nil {
+		return liveImages{}
+	}
+	ownRules := slices.Concat(rules.MaskRulesFor(&r.Rules, u.Object), e.MaskRules())
+	shown := maskImages(masker.WithRules(ownRules), u.Object)
+	return liveImages{main: shown[findMainImage(e, u.Object)], all: slices.Collect(maps.Values(shown))}
+}
+
+// listLiveImages returns ManifestStatus.Images.
+func listLiveImages(objects []judgedObject) []string {
+	main := sets.New[string]()
+	all := sets.New[string]()
+	for _, o := range objects {
+		main.Insert(o.images.main)
+		all.Insert(o.images.all...)
+	}
+	return slices.Concat(sets.List(main.Delete("")), sets.List(all.Difference(main)))
 }
 
 // maskImages maps each image of a live object to the text that may be shown for it.

@@ -74,6 +74,8 @@ type Set struct {
 	pod      *ownedPod
 	drifts   map[state.Address]cachedDrift
 	driftsMu sync.Mutex
+	judged   map[state.Address][]judgedObject
+	judgedMu sync.Mutex
 }
 
 // Scope widens a search for records.
@@ -175,6 +177,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		pasts:        map[state.Address]foundPast{},
 		differences:  map[state.Key]foundDifferences{},
 		drifts:       map[state.Address]cachedDrift{},
+		judged:       map[state.Address][]judgedObject{},
 	}
 	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole, histories: &r.histories}
 	return r, err

@@ -18,8 +18,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -105,9 +103,10 @@ func (r *Set) judge(
 	for i, m := range out {
 		t := r.Target(m.Record.Address())
 		commands := cause.Commands{Builder: r.Commands(), ForObject: t.ObjectCommand}
-		for _, o := range listObjects(m) {
+		judged := r.judged[m.Record.Address()]
+		for j, o := range listObjects(m) {
 			o.Command = t.ObjectCommand("status", o.Kind, o.Namespace, o.Name)
-			explainObject(o, r.causes[o.Key], commands, m.Remedies)
+			explainObject(o, judged[j].steps, r.causes[o.Key], commands, m.Remedies)
 			if c := r.causes[o.Key]; c != nil {
 				o.BrokenSince = c.FindBreak(o.Live, o.Failed, r.Loader.Clock.Now())
 			}
@@ -152,23 +151,22 @@ func (r *Set) judgeRecord(
 	ctx context.Context, reader *pods.Reader, rec *state.Record, live map[state.Key]inventory.Found,
 ) facts.ManifestStatus {
 	m := r.describeRecord(ctx, rec)
-	m.Images = r.listLiveImages(rec, live)
+	judged := r.judgeObjects(ctx, reader, rec, live)
+	m.Images = listLiveImages(judged)
 	drift := r.findDrift(ctx, rec, live)
 	m.DriftUnknown = drift.unknown
 	m.Notes = drift.notes
-	comparison := r.newComparison(rec)
-	scaled := comparison.FindScaled(ctx, reader, rec, live)
 	m.Objects = make([]facts.ObjectStatus, len(rec.Entries))
 	for i, e := range rec.Entries {
-		v := inventory.Judge(e, live[e.Key], r.newJudge(ctx, reader, live[e.Key]))
+		v := judged[i]
 		m.Objects[i] = facts.ObjectStatus{
 			Resource: facts.NewResource(e.Key),
 			Key:      e.Key,
 			Live:     live[e.Key].Object,
 			Status:   v.Status,
-			Reason:   mask.ScrubValue(comparison.Masker, v.Reason),
+			Reason:   v.Reason,
 			Failed:   v.Failed,
-			Note:     scaled[e.Key],
+			Note:     v.scaled,
 			Drift:    drift.objects[e.Key.Ref()],
 
 			IsOfFailedRun: e.Awaited,
@@ -181,11 +179,11 @@ func (r *Set) judgeRecord(
 			o.Note = "a Pod of " + r.pod.owner.Brief()
 			continue
 		}
-		o.StoppedReplicas = comparison.CountStopped(e, o.Live)
-		added, err := comparison.FindAdded(ctx, rec, e, live[e.Key])
-		if err != nil {
-			m.Unchecked = append(m.Unchecked, err)
-			o.Drift.Unknown = cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
+		o.StoppedReplicas = v.stopped
+		added := v.added
+		if v.addedErr != nil {
+			m.Unchecked = append(m.Unchecked, v.addedErr)
+			o.Drift.Unknown = cmp.Or(o.Drift.Unknown, errors.Unwrap(v.addedErr).Error())
 		}
 		if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
 			added = o.Drift.Added
@@ -196,14 +194,6 @@ func (r *Set) judgeRecord(
 		m.Drift = m.CountDrift()
 	}
 	return m
-}
-
-func (r *Set) newJudge(ctx context.Context, classes *pods.Reader, found inventory.Found) rules.Judge {
-	judge := rules.Judge{WaitRules: r.Rules.WaitRules}
-	if found.Object != nil {
-		judge.Binding = classes.FindBinding(ctx, found.Object.Object)
-	}
-	return judge
 }
 
 // listObjects returns pointers, so that later steps can add their findings.

@@ -42,17 +42,11 @@ func (r *Set) newLook(ctx context.Context, reader *pods.Reader, namespaces []str
 
 // findWarnings renews the warningsCache if it is due. The search for causes then shares its lists.
 func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) statusReader {
-	subjects := map[object.Ref]warnings.Subject{}
 	namespaces := sets.New[string]()
 	isAllReady := true
 	for _, o := range objects {
 		isAllReady = isAllReady && o.Status == inventory.Ready
 		if o.Live != nil {
-			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{
-				Live:            o.Live,
-				IsReady:         o.Status == inventory.Ready,
-				StoppedReplicas: o.StoppedReplicas,
-			}
 			namespaces.Insert(o.Live.GetNamespace())
 		}
 	}
@@ -65,7 +59,7 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) s
 	limited, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
 	finder := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start, KeyChanges: r.listKeyChanges()}
-	result := finder.Find(limited, subjects)
+	result := finder.Find(limited, listSubjects(objects))
 	// In a large cluster, a watch repeats these lists less often.
 	pause := min(10*r.Loader.Clock.Since(start), 2*surveyTimeout)
 	r.warningsCache = warningsCache{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}
@@ -107,4 +101,18 @@ func (r *Set) listKeyChanges() map[object.Ref]state.KeyChanges {
 		}
 	}
 	return all
+}
+
+func listSubjects(objects []*facts.ObjectStatus) map[object.Ref]warnings.Subject {
+	subjects := map[object.Ref]warnings.Subject{}
+	for _, o := range objects {
+		if o.Live != nil {
+			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{
+				Live:            o.Live,
+				IsReady:         o.Status == inventory.Ready,
+				StoppedReplicas: o.StoppedReplicas,
+			}
+		}
+	}
+	return subjects
 }
