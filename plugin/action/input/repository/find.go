@@ -39,7 +39,7 @@ var (
 // others include. One in the directory itself gets the name rootName.
 func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 	var all []Manifest
-	included := map[string][]string{}
+	included := inclusions{byPath: map[string][]string{}, byPattern: map[string][]string{}}
 	err := fs.WalkDir(dir, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return skipForeign(dir, file, err)
@@ -52,34 +52,45 @@ func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 		if m.Type == "helmfile" {
 			m.Path = file
 		}
-		included[m.Path] = append(included[m.Path], findPaths(file, string(text))...)
+		included.add(m.Path, findPaths(file, string(text)))
 		if !notDeployable.Match(text) {
 			all = append(all, m)
 		}
 		return err
 	})
-	all = slices.DeleteFunc(all, func(m Manifest) bool { return isIncluded(m.Path, included) })
+	all = slices.DeleteFunc(all, func(m Manifest) bool { return included.has(m.Path) })
 	return withNames(all, rootName), err
 }
 
-// isIncluded reports whether a path is a part of another manifest. included has the patterns of each manifest. An
-// environment may build on its sibling, and both are still deployed.
-func isIncluded(own string, included map[string][]string) bool {
-	matches := func(pattern string) bool {
-		ok, _ := path.Match(pattern, own)
-		return ok
+// inclusions has the manifests that may include a path, and those that include each path that matches a pattern.
+type inclusions struct {
+	byPath, byPattern map[string][]string
+}
+
+func (in inclusions) add(manifest string, patterns []string) {
+	for _, pattern := range patterns {
+		index := in.byPath
+		if strings.Contains(pattern, "*") {
+			index = in.byPattern
+		}
+		index[pattern] = append(index[pattern], manifest)
+	}
+}
+
+// has reports whether a path is a part of another manifest. An environment may build on its sibling, and both are
+// still deployed.
+func (in inclusions) has(own string) bool {
+	others := slices.Clip(in.byPath[own])
+	for pattern, manifests := range in.byPattern {
+		if matches, _ := path.Match(pattern, own); matches {
+			others = append(others, manifests...)
+		}
 	}
 	template, environment := splitOverlay(own)
-	for other, patterns := range included {
-		if !slices.ContainsFunc(patterns, matches) {
-			continue
-		}
+	return slices.ContainsFunc(others, func(other string) bool {
 		otherTemplate, _ := splitOverlay(other)
-		if !hasEnvironmentWord(environment) || otherTemplate != template {
-			return true
-		}
-	}
-	return false
+		return !hasEnvironmentWord(environment) || otherTemplate != template
+	})
 }
 
 // skipForeign skips hidden directories, those of package managers, and the contents of charts.
