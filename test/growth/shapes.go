@@ -71,6 +71,7 @@ func LargeObjects() []Shape {
 		{"renamed keys", 600, newObject("v1", "ConfigMap", "renamed", "data: {<<key#-@: text, >>}")},
 		{"secret keys", 600, newObject("v1", "Secret", "keys", "stringData: {<<key#: password-#-@, >>}")},
 		{"lines", 2000, newObject("v1", "ConfigMap", "lines", `data: {file: "<<line #\nversion # @\n>>"}`)},
+		{"scattered lines", 300, newObject("v1", "ConfigMap", "scattered", `data: {file: "<<route # to @\n`+strings.Repeat(`keep #\n`, 8)+`>>"}`)},
 		{"variables", 300, newDeployment("variables", `env: [<<{name: V#, value: "@"}, >>]`)},
 		{"arguments", 500, newDeployment("arguments", "args: [<<--same-#, --flag-#=@, >>]")},
 		{"renamed variables", 300, newDeployment("renamed", `env: [<<{name: V#_@, value: "https://shop.example/#"}, >>]`)},

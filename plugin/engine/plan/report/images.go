@@ -19,9 +19,12 @@ func (c Change) IsImage() bool { return len(c.Path) > 0 && c.Path[len(c.Path)-1]
 
 // ReadTagMove returns both images if a change moves one from a tag to another tag of its repository.
 func (c Change) ReadTagMove() (before, after Image, isMove bool) {
+	if !c.IsImage() { // the text may be a whole file
+		return before, after, false
+	}
 	oldText, newText, _ := c.Texts()
 	before = parseImage(oldText)
 	after = parseImage(newText)
 	hasOtherTag := before.Tag != "" && after.Tag != "" && before.Tag != after.Tag
-	return before, after, c.IsImage() && before.Repository == after.Repository && hasOtherTag
+	return before, after, before.Repository == after.Repository && hasOtherTag
 }
