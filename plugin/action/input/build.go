@@ -39,9 +39,9 @@ type BuildOptions struct {
 	Images map[string]override.Images
 	// Values replace the overrides of the source for the charts of some manifests.
 	Values map[string]override.Values
-	// NeedsOtherCharts decides from the selected manifests whether the charts of the others are rendered. If it is
-	// nil, they are. A chart that may hold rules is rendered anyway.
-	NeedsOtherCharts func(selected []builder.Result) bool
+	// NeedsUnselected decides from the selected manifests whether the others are built. If it is nil, they are.
+	// See builder.Builder.MaySkip for the parts that are built anyway.
+	NeedsUnselected func(selected []builder.Result) bool
 	// isComparison and allowsUnread set Constants and AllowsUnread of builder.Builder.
 	isComparison, allowsUnread bool
 }

@@ -14,13 +14,13 @@ type builtPart struct {
 	err    error
 }
 
-// buildParts builds the unselected charts last, because the selected manifests show whether the run needs them.
+// buildParts builds the unselected manifests last, because the selected ones show whether the run needs them.
 func (l *Loaded) buildParts(ctx context.Context, common builder.Builder, o BuildOptions) []builtPart {
 	parts := make([]builtPart, len(l.Manifests))
 	var postponed []int
 	var selected []builder.Result
 	for i, m := range l.Manifests {
-		if o.NeedsOtherCharts != nil && !l.Selected[m.Name] && builder.CanSkipCharts(m.Type) {
+		if o.NeedsUnselected != nil && !l.Selected[m.Name] {
 			postponed = append(postponed, i)
 			continue
 		}
@@ -29,7 +29,7 @@ func (l *Loaded) buildParts(ctx context.Context, common builder.Builder, o Build
 			selected = addPart(selected, m.Name, parts[i].result)
 		}
 	}
-	common.SkipsCharts = len(postponed) > 0 && !o.NeedsOtherCharts(selected)
+	common.MaySkip = len(postponed) > 0 && !o.NeedsUnselected(selected)
 	for _, i := range postponed {
 		parts[i] = l.buildPart(ctx, common, o, l.Manifests[i])
 	}

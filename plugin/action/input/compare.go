@@ -40,7 +40,7 @@ func (loader *Loader) Compare(
 	defer func() { err = errors.Join(err, base.revision.Close()) }()
 
 	// A pull request often has no keys. Files of --against are the user's own.
-	o := BuildOptions{isComparison: true, allowsUnread: b.Ref != "" || b.Environment != ""}
+	o := BuildOptions{isComparison: true, allowsUnread: b.Ref != "" || b.Environment != "", NeedsUnselected: builder.HasUnknownKinds}
 	var seen []host.Notice
 	desiredHost := *loader
 	desiredHost.Notify = func(n host.Notice) { seen = append(seen, n); loader.Notify(n) }

@@ -32,7 +32,7 @@ type builtFiles struct {
 	// results has the built manifests. built has the facts about them that targets depend on.
 	results []builder.Result
 	built   map[string]*targeting.Built
-	// standIns has the recorded objects of the manifests whose charts aren't rendered.
+	// standIns has the recorded objects of the manifests that aren't built whole.
 	standIns map[string][]object.Object
 	// ownRules are the rules without the built-in ones.
 	ownRules rules.Config
@@ -43,8 +43,8 @@ type builtFiles struct {
 	upgrades releases.Upgrades
 	// changesNamespace is set by --change-namespace.
 	changesNamespace bool
-	// rendersAllCharts is that of buildOptions.
-	rendersAllCharts bool
+	// buildsAll is that of buildOptions.
+	buildsAll bool
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
 	failed []string
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.
@@ -68,8 +68,8 @@ type buildOptions struct {
 	saved *SavedPlan
 	// willPlan starts the requests that a plan needs.
 	willPlan bool
-	// rendersAllCharts is set if an earlier plan has lacked the charts of unselected manifests.
-	rendersAllCharts bool
+	// buildsAll is set if an earlier plan has lacked the unselected manifests.
+	buildsAll bool
 	// hasPlanned is set for the second round of buildAndPlan. The first one has found upgrades and helmNamespaces.
 	hasPlanned     bool
 	upgrades       []releases.ID
@@ -94,7 +94,7 @@ func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOpti
 		helmNamespaces:   b.helmNamespaces,
 		upgrades:         releases.Upgrades{All: o.Plan.WriteUnchanged, Releases: b.upgrades},
 		changesNamespace: o.Plan.ChangeNamespace,
-		rendersAllCharts: b.rendersAllCharts,
+		buildsAll:        b.buildsAll,
 	}
 
 	// These requests overlap with those for the records, and with the build.
@@ -234,7 +234,7 @@ func (f *builtFiles) build(ctx context.Context) error {
 		Images:     deployed,
 		Values:     values,
 
-		NeedsOtherCharts: f.needsOtherCharts,
+		NeedsUnselected: f.needsUnselected,
 	}
 	built, err := f.conn.loader.Build(ctx, f.conn.loaded, options)
 	if err != nil {
@@ -254,7 +254,7 @@ func (f *builtFiles) build(ctx context.Context) error {
 	defined := builder.WithDefinitions(f.results, kinds)
 	for i, r := range f.results {
 		namespace := f.conn.targets[r.Manifest].Namespace
-		if !r.LacksCharts {
+		if !r.IsIncomplete {
 			f.built[r.Manifest] = describeBuilt(r, namespace, defined)
 		}
 		f.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)

@@ -41,9 +41,9 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 	}
 
 	// The last three reasons need a plan. Planning has changed the records and the objects, so all starts over.
-	// First, only the plan may show that the run needs the unselected charts, as for an object that was deleted by hand.
-	if f.lacksOtherCharts(p.Plan) {
-		b.rendersAllCharts = true
+	// First, only the plan may show that the run needs the unselected manifests, as for an object that was deleted by hand.
+	if f.lacksUnselected(p.Plan) {
+		b.buildsAll = true
 		err = loader.WithNewFindings(func() (err error) {
 			p, err = buildAndPlan(ctx, loader, o, b, makePlan)
 			return err

@@ -3,12 +3,15 @@ package builder
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/secretsource"
 )
 
 // EmptyError reports a manifest that built no objects although it has to.
@@ -40,9 +43,9 @@ type content struct {
 	alwaysSync bool
 	secrets    *mask.Secrets
 	emptyFiles []string
-	// otherContexts and lacksCharts have the meaning of the fields in Result.
+	// otherContexts and isIncomplete have the meaning of the fields in Result.
 	otherContexts []Release
-	lacksCharts   bool
+	isIncomplete  bool
 }
 
 // add appends the content of another source.
@@ -53,7 +56,7 @@ func (c *content) add(other content) {
 	c.otherContexts = append(c.otherContexts, other.otherContexts...)
 	c.rules = c.rules.With(other.rules)
 	c.text += other.text
-	c.lacksCharts = c.lacksCharts || other.lacksCharts
+	c.isIncomplete = c.isIncomplete || other.isIncomplete
 	c.secrets = c.secrets.With(other.secrets)
 	c.emptyFiles = append(c.emptyFiles, other.emptyFiles...)
 }
@@ -79,12 +82,11 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s",
 			m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
-	b.SkipsCharts = b.SkipsCharts && t.canSkipCharts
 	b.collected = &collected{unused: map[override.Item]string{}}
 	b.secretGenerators = &secretGenerators{}
 	set, err := t.build(ctx, b, m)
 	var skipped []object.Object
-	if !t.canSkipCharts { // the objects of such a type are those that Helm would apply
+	if !t.followsHelm {
 		skipped = set.dropSkipped()
 	}
 	if b.HelmUpgrade == nil { // Helm applies the hooks of other tools
@@ -97,10 +99,10 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		return Result{}, fmt.Errorf("build %s: %w%s",
 			describeManifest(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
 	}
-	if set.isEmpty() && !m.AllowEmpty && !b.hasUnreadFiles() && !set.lacksCharts {
+	if set.isEmpty() && !m.AllowEmpty && !b.hasUnreadFiles() && !set.isIncomplete {
 		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: b.emptyReason(m), hint: valuesHint(m)}
 	}
-	if set.isEmpty() && !set.lacksCharts { // the caller allows that
+	if set.isEmpty() && !set.isIncomplete { // the caller allows that
 		set.emptyFiles = nil
 	}
 	for i := range set.releases {
@@ -119,7 +121,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		ReplacedImages:   b.collected.replacedImages,
 		UnusedOverrides:  b.collected.unused,
 		HasCharts:        b.collected.hasCharts,
-		LacksCharts:      set.lacksCharts,
+		IsIncomplete:     set.isIncomplete,
 		SecretFiles:      b.collected.secretFiles,
 		SecretGenerators: b.secretGenerators.all,
 		Releases:         set.releases,
@@ -148,4 +150,14 @@ func typeNames() []string {
 		names = append(names, t.Name)
 	}
 	return names
+}
+
+// skips reports whether MaySkip leaves out a source, which tells whether its text has a word. Rules apply to all
+// manifests. Encrypted values, and variables that go into a Secret, must be masked in all of them.
+func (b Builder) skips(mentions func(word string) bool) bool {
+	if !b.MaySkip {
+		return false
+	}
+	words := []string{rules.KappGroup, secretsource.EncryptedMark}
+	return !slices.ContainsFunc(slices.AppendSeq(words, maps.Values(b.Overrides.Vars)), mentions)
 }

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -36,11 +35,6 @@ type release struct {
 	patches *chartPatches
 }
 
-// mayHoldRules is false if no object of the release can be a document with rules.
-func (r release) mayHoldRules(c *chart.Chart) bool {
-	return r.patches != nil || c.Mentions(rules.KappGroup, r.values)
-}
-
 // render fetches and renders a release.
 func (b Builder) render(ctx context.Context, r release) (content, error) {
 	c, err := b.fetcher().FetchComplete(ctx, r.source)
@@ -54,8 +48,8 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	if b.SkipsCharts && !r.mayHoldRules(c) {
-		return content{lacksCharts: true}, nil
+	if r.patches == nil && b.skips(func(word string) bool { return c.Mentions(word, r.values) }) {
+		return content{isIncomplete: true}, nil
 	}
 	capabilities, unanswered, err := b.capabilities(ctx, r)
 	if err != nil {
@@ -141,6 +135,9 @@ func (b Builder) hideChartValues(c *chart.Chart, request chart.Request) {
 // keys of the flags have a search of their own, so that all commands judge them alike.
 func (m modes) describeValues(ctx context.Context, of *Release, search chart.KeySearch) {
 	search.IsWanted = m.isSetByFlag
+	if m.Constants {
+		search.Sample = chart.FirstSample
+	}
 	for _, key := range m.matchValues(m.renderings.FindUnusedKeys(ctx, search)) {
 		of.OverriddenKeys[key.String()] = []string{key.Key}
 	}

@@ -12,6 +12,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 )
 
+// renderWanted only calls the real generators, which take long for keys, if their results are used.
+func (m modes) renderWanted(ctx context.Context) (*chart.Result, error) {
+	if m.Constants {
+		if sample, err := m.renderSample(ctx, chart.FirstSample); err == nil { // a chart may refuse the constants
+			return sample, nil
+		}
+	}
+	return m.renderSample(ctx, chart.NoSample)
+}
+
 // renderSample renders the request and applies the patches.
 func (m modes) renderSample(ctx context.Context, sample chart.Sample) (*chart.Result, error) {
 	result, err := m.renderings.Render(ctx, m.request.Release, sample)

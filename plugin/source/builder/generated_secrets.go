@@ -107,6 +107,9 @@ func (s *secretGenerators) add(g SecretGenerator) {
 
 // noteRandomText makes a release a SecretGenerator if its chart has made random text or a private key.
 func (m modes) noteRandomText(ctx context.Context, release chart.Release) error {
+	if m.Constants {
+		return nil
+	}
 	result, err := m.renderings.Render(ctx, release, chart.NoSample) // the release has this rendering already
 	if err != nil {
 		return err

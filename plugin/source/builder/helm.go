@@ -42,7 +42,7 @@ func helmType() Type {
 		build:  buildHelm,
 		charts: chartOfHelm,
 
-		canSkipCharts: true,
+		followsHelm: true,
 	}
 }
 

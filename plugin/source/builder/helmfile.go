@@ -46,7 +46,7 @@ func helmfileType() Type {
 		build:  buildHelmfile,
 		charts: chartsOfHelmfile,
 
-		canSkipCharts: true,
+		followsHelm: true,
 	}
 }
 
@@ -233,7 +233,7 @@ func (b Builder) renderReleases(
 	for _, part := range parts {
 		partial.add(part.content)
 	}
-	if partial.lacksCharts { // the order and the shared objects of the releases are unknown
+	if partial.isIncomplete { // the order and the shared objects of the releases are unknown
 		return partial, nil
 	}
 	return b.joinReleases(o, m, file, parts)

@@ -48,10 +48,26 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 	if err := b.checkKustomizePath(m, fetched); err != nil {
 		return content{}, err
 	}
-	read, err := survey(b.Files, m.Path, fetched)
-	if err != nil {
+	read := survey(b.Files, m.Path, fetched)
+	if len(read.errs) == 0 && b.skips(read.mayMention) {
+		return content{isIncomplete: true}, nil
+	}
+	b.MaySkip = false // patches need the objects of charts
+	if !read.mayInstruct(schemaKey) {
+		read.schemas = newOpaqueSchemas()
+	}
+	built, err := b.runKustomization(ctx, m, read)
+	if errors.Is(err, errSchemaInText) {
+		return b.runKustomization(ctx, m, survey(b.Files, m.Path, fetched))
+	}
+	return built, err
+}
+
+func (b Builder) runKustomization(ctx context.Context, m Manifest, read *reading) (content, error) {
+	if err := read.parseResources(); err != nil {
 		return content{}, err
 	}
+	fetched := read.fetched
 	disk := newOverlay(b.Files)
 	charts := &inflater{Builder: b, manifest: m, disk: disk}
 	var encrypted []object.Warning
@@ -60,7 +76,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		case isKustomization(filepath.Base(path)) && (fetched || (read.texts[path] && read.hasCharts)):
 			return charts.inflate(ctx, path, inputfile.Decode(data))
 		case read.texts[path]:
-			return b.readPlainText(ctx, m, data, path)
+			return b.readPlainText(ctx, m, read.schemas.findCut(path, data), path)
 		}
 		w := object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}
 		if secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {

@@ -5,7 +5,6 @@ import (
 	"os"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
 
@@ -66,7 +65,7 @@ func (k kustomization) readResource(n *yamlio.Node) {
 	case k.plugins:
 		k.pluginFile(path)
 	default:
-		k.recordObjects(path)
+		k.readResourceFile(path)
 	}
 }
 
@@ -96,19 +95,14 @@ func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok b
 	return path, info, err == nil
 }
 
-// recordObjects records the objects and Secrets of a resource file.
-func (k kustomization) recordObjects(path string) {
+func (k kustomization) readResourceFile(path string) {
 	k.texts[canonicalPath(k.tree, path)] = true
-	data, err := k.readInput(path)
+	data, err := k.readFile(path)
 	k.addError(err)
 	if err == nil && isBlank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)
 	}
-	text := yamlio.NewSourceText(data)
-	for _, d := range k.parseDocuments(path, data) {
-		k.recordSource(d.Root, object.Origin{File: path, Document: d.Number}, text)
-		k.keepSecrets(d.Root)
-	}
+	k.resources = append(k.resources, resourceFile{path, data})
 }
 
 // readPlugin reads the configuration of a built-in plugin. The configuration may be inline,

@@ -46,6 +46,9 @@ func (r *reading) load(res *resource.Resource) (object.Set, error) {
 	}
 	at := object.Origin{File: r.file}
 	for i, o := range set.Objects {
+		if err := r.schemas.restore(o.Body); err != nil {
+			return object.Set{}, err
+		}
 		written := r.origin(o)
 		at = written.origin
 		set.Objects[i].Origin = at

@@ -46,6 +46,7 @@ func (k kustomization) checkLocal(n *yamlio.Node, path string) bool {
 		return true
 	}
 	if k.fetched {
+		k.hasUnknownFiles = true
 		k.recordSecret(mask.AsSecret(mask.URLSecrets(path)))
 		return false
 	}
@@ -105,5 +106,7 @@ func (k kustomization) path(n *yamlio.Node) {
 	if keyed && !isRemote(path) {
 		path = after
 	}
-	k.checkLocal(n, path)
+	if k.checkLocal(n, path) {
+		_, _ = k.readInput(k.join(path)) // kustomize reports the error, if the value is a path at all
+	}
 }

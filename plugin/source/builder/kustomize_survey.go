@@ -1,12 +1,15 @@
 package builder
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
@@ -47,21 +50,58 @@ type reading struct {
 	// Other files become the data of objects, so they stay as they are.
 	texts map[string]bool
 
+	// resources are the files with objects. instructions are the texts of all other files.
+	resources    []resourceFile
+	instructions [][]byte
+	// hasUnknownFiles is set if kustomize may read other files than these.
+	hasUnknownFiles bool
+	// schemas is nil if kustomize gets the schemas of CRDs.
+	schemas *opaqueSchemas
+
 	seen map[string]bool
 	errs []error
 }
 
-// survey reads the kustomization in dir and all files that it refers to. It refuses
-// duplicate keys, and remote files unless fetched is set.
-func survey(tree *git.Tree, dir string, fetched bool) (*reading, error) {
+type resourceFile struct {
+	path string
+	data []byte
+}
+
+// survey reads the kustomization in dir and all files that it refers to, but doesn't parse the resources yet. It
+// refuses duplicate keys, and remote files unless fetched is set. parseResources returns these errors.
+func survey(tree *git.Tree, dir string, fetched bool) *reading {
 	r := &reading{tree: tree, seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
 	if isRemote(dir) {
 		r.file = mask.BareURL(dir)
 		r.recordSecret(mask.AsSecret(mask.URLSecrets(dir)))
-		return r, nil
+		r.hasUnknownFiles = true
+		return r
 	}
 	r.file = r.readDirectory(dir, false)
-	return r, errors.Join(r.errs...)
+	return r
+}
+
+// mayInstruct reports whether a word may be in a kustomization, a patch or another file that isn't a resource.
+func (r *reading) mayInstruct(word string) bool {
+	return r.hasUnknownFiles || slices.ContainsFunc(r.instructions, func(text []byte) bool { return bytes.Contains(text, []byte(word)) })
+}
+
+// mayMention reports whether a word may be in any input.
+func (r *reading) mayMention(word string) bool {
+	return r.hasCharts || r.mayInstruct(word) ||
+		slices.ContainsFunc(r.resources, func(f resourceFile) bool { return bytes.Contains(f.data, []byte(word)) })
+}
+
+// parseResources records the objects and Secrets of the resource files, and returns all errors of the survey.
+func (r *reading) parseResources() error {
+	for _, f := range r.resources {
+		text := yamlio.NewSourceText(f.data)
+		for _, d := range r.parseDocuments(f.path, r.schemas.cut(canonicalPath(r.tree, f.path), f.data)) {
+			r.recordSource(d.Root, object.Origin{File: f.path, Document: d.Number}, text)
+			r.keepSecrets(d.Root)
+		}
+	}
+	return errors.Join(r.errs...)
 }
 
 // readDirectory reads the kustomization in a directory and returns the path of its file. It
@@ -79,6 +119,7 @@ func (r *reading) readDirectory(dir string, plugins bool) string {
 		return file
 	}
 	r.seen[key] = true
+	r.hasUnknownFiles = r.hasUnknownFiles || plugins // their paths are relative to another directory
 	r.texts[canonicalPath(r.tree, file)] = true
 	data, err := r.readInput(file)
 	r.addError(err)
@@ -118,9 +159,16 @@ func kustomizationFile(tree *git.Tree, dir string) (string, error) {
 		dir, filepath.Base(found[0]), filepath.Base(found[1]))
 }
 
-// readInput reads a regular file. A kustomization may name a device or a pipe, whose content
-// might never end.
+// readInput reads a file that isn't a resource.
 func (r *reading) readInput(path string) ([]byte, error) {
+	data, err := r.readFile(path)
+	r.instructions = append(r.instructions, data)
+	return data, err
+}
+
+// readFile reads a regular file. A kustomization may name a device or a pipe, whose content
+// might never end.
+func (r *reading) readFile(path string) ([]byte, error) {
 	info, err := r.tree.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
 		err = notAFile(path)

@@ -449,7 +449,9 @@ func FuzzSurvey(f *testing.F) {
 		dir := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(kustomization), 0o600))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "a.yaml"), []byte(resource), 0o600))
-		read, err := survey(nil, dir, false)
+		read := survey(nil, dir, false)
+		read.schemas = newOpaqueSchemas()
+		err := read.parseResources()
 		require.Equal(t, filepath.Join(dir, "kustomization.yaml"), read.file)
 		if err == nil {
 			_ = read.explain(os.ErrInvalid)

@@ -169,14 +169,9 @@ func (m modes) renderExisting(ctx context.Context, revision int, inputs string) 
 func (m modes) renderAs(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
 	m.request.Release.Revision = revision
 	m.request.Release.Upgrade = upgrade
-	result, err := m.renderSample(ctx, chart.NoSample)
+	result, err := m.renderWanted(ctx)
 	if err != nil {
 		return content{}, err
-	}
-	if m.Constants && len(result.Generators) > 0 {
-		if sample, err := m.renderSample(ctx, chart.FirstSample); err == nil { // a chart may refuse the constants
-			result = sample
-		}
 	}
 	hookSamples := m.compareSamples(ctx, result, inputs)
 	all := m.toContent(m.release, result)

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -93,6 +94,17 @@ func builtinGroups() map[string][]string {
 
 // WithDefinitions returns a Scoper that prefers the CRDs among the results, and asks s once for each other kind.
 func WithDefinitions(results []Result, s Scoper) Scoper { return newScopes(results, s) }
+
+// HasUnknownKinds reports whether only a CRD outside the results could tell the scope of one of their objects.
+func HasUnknownKinds(results []Result) bool {
+	known := newScopes(results, Builtin{})
+	return slices.ContainsFunc(results, func(r Result) bool {
+		return slices.ContainsFunc(listBodies(r.Objects, r.Releases), func(body map[string]any) bool {
+			_, isKnown, _ := known.namespaced(object.Object{Body: body}.GVK()) // Builtin never fails
+			return !isKnown
+		})
+	})
+}
 
 // Namespaced implements Scoper.
 func (s scopes) Namespaced(gk schema.GroupKind, version string) (namespaced, known bool, err error) {

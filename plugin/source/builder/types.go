@@ -57,8 +57,8 @@ type Type struct {
 	build buildFunc
 	// charts lists the charts of a manifest. It is nil for types that render no charts.
 	charts func(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error)
-	// canSkipCharts is set if no step of build needs the objects of a chart, as a kustomization does for its patches.
-	canSkipCharts bool
+	// followsHelm is set if the objects are those that Helm would apply, so the marks of other tools skip none.
+	followsHelm bool
 }
 
 type buildFunc func(ctx context.Context, b Builder, m Manifest) (content, error)
@@ -88,12 +88,6 @@ func ConfigTypes() []config.Type {
 func HasReleases(name string) bool {
 	t, known := typeNamed(name)
 	return known && t.charts != nil
-}
-
-// CanSkipCharts reports whether Builder.SkipsCharts applies to the manifests of a type.
-func CanSkipCharts(name string) bool {
-	t, _ := typeNamed(name)
-	return t.canSkipCharts
 }
 
 func typeNamed(name string) (Type, bool) {
@@ -161,8 +155,8 @@ type Result struct {
 	UnusedOverrides map[override.Item]string
 	// HasCharts is set if the manifest has rendered a chart, even in a kustomization.
 	HasCharts bool
-	// LacksCharts is set if Builder.SkipsCharts has left out a chart. Objects and Releases are incomplete then.
-	LacksCharts bool
+	// IsIncomplete is set if Builder.MaySkip has left out a chart, a kustomization or a file. Objects and Releases are incomplete then.
+	IsIncomplete bool
 	// SecretGenerators are the releases, also in a kustomization, whose Secrets may have generated values.
 	SecretGenerators []SecretGenerator
 	// Claimed maps objects to the earlier manifest that also contains them, with
@@ -192,7 +186,7 @@ func (r *Result) Add(part Result) {
 	r.OtherContexts = append(r.OtherContexts, part.OtherContexts...)
 	r.Text += part.Text
 	r.AlwaysSync = r.AlwaysSync || part.AlwaysSync
-	r.LacksCharts = r.LacksCharts || part.LacksCharts
+	r.IsIncomplete = r.IsIncomplete || part.IsIncomplete
 	r.Secrets = r.Secrets.With(part.Secrets)
 	r.EmptyFiles = append(r.EmptyFiles, part.EmptyFiles...)
 	r.SecretFiles = append(r.SecretFiles, part.SecretFiles...)
@@ -314,8 +308,9 @@ type Builder struct {
 	// read. In a helmfile, a placeholder replaces such a value, and Result.Secrets
 	// contains the placeholder.
 	Unresolved bool
-	// SkipsCharts only renders the charts that may hold rules. It still fetches the others, and reads their values.
-	SkipsCharts bool
+	// MaySkip only builds the charts, kustomizations and files that may affect other manifests. It still fetches and
+	// reads the others, and decrypts the values of charts.
+	MaySkip bool
 	// Registry holds the connection settings for registries and chart repositories.
 	Registry registry.Options
 	// Repositories keeps the indexes of chart repositories between builds. It may be nil.

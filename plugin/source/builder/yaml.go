@@ -103,6 +103,10 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	if err != nil {
 		return content{}, fmt.Errorf("read %s: %w", file, err)
 	}
+	data = inputfile.Decode(data)
+	if b.skips(func(word string) bool { return bytes.Contains(data, []byte(word)) }) {
+		return content{isIncomplete: true}, nil
+	}
 	data, err = b.readPlainText(ctx, m, data, file)
 	if err != nil {
 		return content{}, err

@@ -36,6 +36,9 @@ func (s *Renderings) Render(ctx context.Context, release Release, sample Sample)
 			return nil, err
 		}
 		s.results[wanted] = result
+		if len(result.Generators) == 0 {
+			s.results[variant{release, NoSample}] = result
+		}
 	}
 	return s.results[wanted].copyLists(), nil
 }

@@ -40,6 +40,8 @@ func formatKey(path []string) string {
 
 // KeySearch is a question about the keys of a release's values.
 type KeySearch struct {
+	// Sample is the one that the caller has rendered.
+	Sample  Sample
 	Release Release
 	// Rendered are the objects of the release.
 	Rendered []object.Object
@@ -89,7 +91,7 @@ func (s *Renderings) findUnused(ctx context.Context, q KeySearch, declared keyTr
 	if len(suspects) == 0 {
 		return nil
 	}
-	plain, err := s.Render(ctx, q.Release, NoSample)
+	plain, err := s.Render(ctx, q.Release, q.Sample)
 	if err != nil { // the caller's own rendering reports it
 		return nil
 	}

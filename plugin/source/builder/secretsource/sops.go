@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
-// encryptedMark begins every value that SOPS has encrypted.
-const encryptedMark = "ENC[AES256_GCM,"
+// EncryptedMark begins every value that SOPS has encrypted.
+const EncryptedMark = "ENC[AES256_GCM,"
 
 var (
 	envChecksum = regexp.MustCompile(`(?m)^sops_mac=ENC\[`)
@@ -30,7 +30,7 @@ var (
 // It returns "" for other files, and for a SopsSecret, which an operator decrypts in the cluster.
 func SOPSFormat(data []byte, name string) string {
 	switch {
-	case !bytes.Contains(data, []byte(encryptedMark)):
+	case !bytes.Contains(data, []byte(EncryptedMark)):
 		return ""
 	case envChecksum.Match(data):
 		return "dotenv"
@@ -96,7 +96,7 @@ func decryptedLines(before, after string) []string {
 	isEncrypted := map[string]bool{}
 	for line := range strings.Lines(before) {
 		key, value, _ := strings.Cut(line, "=")
-		if strings.HasPrefix(strings.TrimSpace(value), encryptedMark) {
+		if strings.HasPrefix(strings.TrimSpace(value), EncryptedMark) {
 			isEncrypted[strings.TrimSpace(key)] = true
 		}
 	}

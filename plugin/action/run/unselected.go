@@ -16,13 +16,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// A run that only updates its own objects doesn't render the charts of unselected manifests. Their records stand in
-// for their objects. This file decides whether a run needs those charts.
+// A run that only updates its own objects doesn't build the unselected manifests. Their records stand in for their
+// objects. This file decides whether a run needs those manifests.
 
-// needsOtherCharts decides after the selected manifests are built. Most runs that create or remove an object show
+// needsUnselected decides after the selected manifests are built. Most runs that create or remove an object show
 // that here, and so they plan only once.
-func (f *builtFiles) needsOtherCharts(selected []builder.Result) bool {
-	if f.rendersAllCharts {
+func (f *builtFiles) needsUnselected(selected []builder.Result) bool {
+	if f.buildsAll {
 		return true
 	}
 	theirs := sets.New[object.Ref]()
@@ -89,8 +89,8 @@ func hasOtherObjects(r builder.Result, rec *state.Record) bool {
 	return !built.IsSuperset(recorded)
 }
 
-// mayCopySecrets reports whether the files have a new text that may be the value of another chart's Secret. Only
-// that chart would show that the text must be masked.
+// mayCopySecrets reports whether the files have a new text that may be the value of another manifest's Secret. Only
+// that manifest would show that the text must be masked.
 func mayCopySecrets(r builder.Result, rec *state.Record) bool {
 	var bodies, known []map[string]any
 	for _, o := range r.Objects {
@@ -112,9 +112,9 @@ func mayCopySecrets(r builder.Result, rec *state.Record) bool {
 	return mask.MayHaveNewCopies(bodies, known)
 }
 
-// lacksOtherCharts reports whether a plan needs the charts that the run hasn't rendered.
-func (f *builtFiles) lacksOtherCharts(p *plan.Plan) bool {
-	if !slices.ContainsFunc(f.results, func(r builder.Result) bool { return r.LacksCharts }) {
+// lacksUnselected reports whether a plan needs the manifests that the run hasn't built.
+func (f *builtFiles) lacksUnselected(p *plan.Plan) bool {
+	if !slices.ContainsFunc(f.results, func(r builder.Result) bool { return r.IsIncomplete }) {
 		return false
 	}
 	dropsEntries := slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return len(m.Gone) > 0 })
@@ -123,8 +123,26 @@ func (f *builtFiles) lacksOtherCharts(p *plan.Plan) bool {
 	}
 	otherOps := []plan.Op{plan.OpCreate, plan.OpAdopt, plan.OpReplace, plan.OpDelete, plan.OpRefuse}
 	return slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), func(o *plan.Object) bool {
-		return slices.Contains(otherOps, o.Op) || len(o.Ownership.TakenFrom) > 0 || f.isOfUnknownRelease(o)
+		return slices.Contains(otherOps, o.Op) || len(o.Ownership.TakenFrom) > 0 || f.isOfUnknownRelease(o) ||
+			f.mayShowSecrets(o)
 	})
+}
+
+// mayShowSecrets is mayCopySecrets for the texts that others have written to a live object.
+func (f *builtFiles) mayShowSecrets(o *plan.Object) bool {
+	if len(o.Differences)+len(o.Hidden)+len(o.Added) == 0 {
+		return false
+	}
+	known := []map[string]any{o.Desired.Body}
+	if rec := f.set.records[o.Manifest]; rec != nil {
+		entry, _ := rec.Find(o.Ref)
+		known = append(known, entry.LastApplied())
+	}
+	shown := o.Diff.Before
+	if len(o.Added) > 0 {
+		shown = o.Diff.FullBefore
+	}
+	return mask.MayHaveNewCopies([]map[string]any{shown}, known)
 }
 
 // isOfUnknownRelease reports whether a chart writes an object that names a release which the run hasn't rendered.
@@ -137,11 +155,11 @@ func (f *builtFiles) isOfUnknownRelease(o *plan.Object) bool {
 	return len(own) > 0 && !slices.Contains(own, key)
 }
 
-// listStandIns returns the recorded objects of a manifest whose charts aren't rendered. An autoscaler among them
+// listStandIns returns the recorded objects of a manifest that isn't built whole. An autoscaler among them
 // still keeps the replicas of its workload, and a Secret's name still isn't a password.
 func (f *builtFiles) listStandIns(r builder.Result) (objects []object.Object) {
 	rec := f.set.records[r.Manifest]
-	if !r.LacksCharts || rec == nil {
+	if !r.IsIncomplete || rec == nil {
 		return nil
 	}
 	for _, e := range rec.Entries {
