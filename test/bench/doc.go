@@ -43,6 +43,8 @@
 //	inspection  logs of 13 containers, and state drift, history and state lock of 100 manifests, measured
 //	            like everyday; it has a control plane of its own
 //	selection   one manifest of a project with five charts: CPU time beside that of the manifest alone
+//	kustomize   the same beside three kustomizations with large CRDs, and build and diff of one of those
+//	follow      the CPU time of status --follow for an event, among 1,000 objects
 //	charts      20 charts of ten objects, with an index of 1,000 versions; needs helmfile in -bin
 //	state       the commands that read or repair a record
 //	text        one object of 20,000 lines

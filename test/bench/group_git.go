@@ -34,3 +34,31 @@ func (w *testbed) compareWithRevision(t *table) error {
 	t.add(r)
 	return nil
 }
+
+// commitFiles writes files into a new git repository.
+func (w *testbed) commitFiles(dir string, files map[string]string) error {
+	if err := writeFiles(dir, files); err != nil {
+		return err
+	}
+	git := exec.CommandContext(w.ctx, "sh", "-ec", "git init -q && git add . && git -c user.name=dev -c user.email=dev@example.com commit -qm first")
+	git.Dir = dir
+	if out, err := git.CombinedOutput(); err != nil {
+		return fmt.Errorf("create a repository: %w: %s", err, end(string(out)))
+	}
+	return nil
+}
+
+// compareChartWithRevision checks that --against-ref doesn't pay for keys, which it replaces with constants.
+func (w *testbed) compareChartWithRevision(t *table) error {
+	dir := w.path("keys")
+	err := w.commitFiles(dir, map[string]string{
+		"Chart.yaml": "{apiVersion: v2, name: keys, version: 1.0.0}",
+		"templates/secret.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: users}\nstringData:\n" +
+			"{{- range until 6 }}\n  user{{ . }}: {{ htpasswd \"user\" \"password\" | quote }}\n{{- end }}\n",
+	})
+	if err != nil {
+		return err
+	}
+	return w.compareCPU(t, "diff --against-ref of a chart with htpasswd", "kubectl tazuna build", 3, 0.5, repeatCommands(
+		tazuna("diff", "keys", "--chart", ".", "--against-ref", "HEAD").in(dir), tazuna("build", "keys", "--chart", ".", "--offline").in(dir)))
+}

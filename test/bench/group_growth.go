@@ -120,9 +120,25 @@ func (w *testbed) growRevisions(t *table) error {
 	})
 }
 
+// growRepository runs init in a repository with a base and an overlay for each application.
+func (w *testbed) growRepository(t *table) error {
+	return w.compareSizes(t, "applications for init", 120, func(size int) (command, error) {
+		files := map[string]string{}
+		for i := range size {
+			app := fmt.Sprint("apps/app", i)
+			files[app+"/base/kustomization.yaml"] = fmt.Sprintf("configMapGenerator: [{name: app%d}]\n", i)
+			files[app+"/overlays/dev/kustomization.yaml"] = "resources: [../../base]\n"
+			files[app+"/overlays/prod/kustomization.yaml"] = "resources: [../../base]\n"
+		}
+		dir := w.path(fmt.Sprint("init-", size))
+		return tazuna("init").in(dir), writeFiles(dir, files)
+	})
+}
+
 // growth measures each shape once.
 func (w *testbed) growth(t *table) error {
-	return errors.Join(w.growInFiles(t, growth.Views()[0]), w.growInCluster(t, growth.LargeObjects(), 1), w.growEnvironments(t), w.growRevisions(t), w.growNeighbours(t))
+	return errors.Join(w.growInFiles(t, growth.Views()[0]), w.growInCluster(t, growth.LargeObjects(), 1), w.growEnvironments(t), w.growRevisions(t),
+		w.growRepository(t), w.growNeighbours(t))
 }
 
 // moreGrowth measures the other views, and the shapes that take long to install.

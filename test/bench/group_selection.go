@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -13,42 +15,41 @@ const (
 
 // selection measures one small manifest of a project whose other manifests are charts with costly templates.
 func (w *testbed) selection(t *table, rounds int) error {
-	const alone = "spec:\n  manifests:\n  - {name: selected, type: yaml, path: web.yaml}\n"
-	var project strings.Builder
-	project.WriteString(alone)
+	var others strings.Builder
 	for i := range unselectedCharts {
-		fmt.Fprintf(&project, "  - {name: unselected-%[1]d, type: helm, path: chart, helm: {namespace: unselected-%[1]d, createNamespace: true}}\n", i)
+		fmt.Fprintf(&others, "  - {name: unselected-%[1]d, type: helm, path: chart, helm: {namespace: unselected-%[1]d, createNamespace: true}}\n", i)
 	}
-	files := newValuesChart()
+	return w.measureSelected(t, rounds, "beside-charts", newValuesChart(), others.String(), []string{"diff"}, applyAtOnce)
+}
+
+var applyAtOnce = []string{"apply", "--yes", "--wait=false"}
+
+// measureSelected installs a project with a small manifest and others, and runs commands for that manifest. Its name
+// is also its namespace and the directory.
+func (w *testbed) measureSelected(t *table, rounds int, name string, files map[string]string, others string, commands ...[]string) error {
 	files["web.yaml"] = everydayObjects
-	files["alone.yaml"] = alone
-	files["tazuna.yaml"] = project.String()
-	dir := w.path("selection")
-	if err := writeFiles(dir, files); err != nil {
+	files["alone.yaml"] = fmt.Sprintf("spec:\n  manifests:\n  - {name: %s, type: yaml, path: web.yaml}\n", name)
+	files["tazuna.yaml"] = files["alone.yaml"] + others
+	dir := w.path(name)
+	if err := w.commitFiles(dir, files); err != nil {
 		return err
 	}
-	install := tazuna("apply", "-n", "selected", "--yes", "--wait=false", "--summary").in(dir)
-	if err := w.all(kubectl("create", "namespace", "selected"), install); err != nil {
+	install := tazuna("apply", "-n", name, "--yes", "--wait=false", "--summary").in(dir)
+	if err := w.all(kubectl("create", "namespace", name), install); err != nil {
 		return err
 	}
 
 	tag := 1
-	newCommand := func(file string, args ...string) command {
+	newCommand := func(file string, args []string) command {
 		tag++
-		return tazuna(append(args, "selected", "-f", file, "-n", "selected", "--image", fmt.Sprint(everydayImage, ":", tag))...).in(dir)
+		return tazuna(slices.Concat(args, []string{name, "-f", file, "-n", name, "--image", fmt.Sprint(everydayImage, ":", tag)})...).in(dir)
 	}
-	for _, args := range [][]string{{"diff"}, {"apply", "--yes", "--wait=false"}} {
-		got, err := w.medians(rounds, func(int) ([]command, error) {
-			return []command{newCommand("tazuna.yaml", args...), newCommand("alone.yaml", args...)}, nil
-		})
-		if err != nil {
-			return err
-		}
-		r := newRow(fmt.Sprintf("%s of one manifest beside %d charts, median of %d", args[0], unselectedCharts, rounds), got[0])
-		r.comparesCPU = true
-		r.against(line{program: "alone in its tazuna.yaml", outcome: got[1]}, 0)
-		r.note(got[0].cpu <= maxSelectionFactor*got[1].cpu, false, "≤ %d× the CPU time (%.2f×)", maxSelectionFactor, got[0].cpu/got[1].cpu)
-		t.add(r)
+	var failed error
+	for _, args := range commands {
+		work := fmt.Sprintf("%s of one manifest %s", strings.Join(args, " "), strings.ReplaceAll(name, "-", " "))
+		failed = errors.Join(failed, w.compareCPU(t, work, "alone in its tazuna.yaml", rounds, maxSelectionFactor, func(int) ([]command, error) {
+			return []command{newCommand("tazuna.yaml", args), newCommand("alone.yaml", args)}, nil
+		}))
 	}
-	return nil
+	return failed
 }

@@ -136,6 +136,8 @@ func (w *testbed) listGroups(o options, t *table) map[string]func() error {
 		"in-use":      func() error { return w.inUse(t, o.rounds) },
 		"crowded":     func() error { return w.crowded(t) },
 		"inspection":  func() error { return w.inspection(t, o.rounds) },
+		"kustomize":   func() error { return w.kustomizations(t, o.rounds) },
+		"follow":      func() error { return w.follow(t) },
 		"selection":   func() error { return w.selection(t, o.rounds) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0) })
@@ -145,7 +147,8 @@ func (w *testbed) listGroups(o options, t *table) map[string]func() error {
 		"text":       func() error { return w.text(t) },
 		"controller": func() error { return w.applications(t, o.applicationCounts(), o.idle) },
 		"start": func() error {
-			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) }, func() error { return w.compareWithRevision(t) })
+			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) }, func() error { return w.compareWithRevision(t) },
+				func() error { return w.compareChartWithRevision(t) })
 		},
 	}
 }

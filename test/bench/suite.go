@@ -11,7 +11,7 @@ import (
 // come last, since they slow down the others.
 var allGroups = []string{
 	"start", "text", "everyday", "manifests", "state", "median", "life", "far", "effects", "charts", "large-chart", "values", "selection",
-	"promotion", "many", "project", "helm", "in-use", "crowded", "inspection", "installs", "controller", "more-growth", "growth",
+	"kustomize", "follow", "promotion", "many", "project", "helm", "in-use", "crowded", "inspection", "installs", "controller", "more-growth", "growth",
 }
 
 // peers selects the commands of kubectl, helm and helmfile that run beside the plugin.
