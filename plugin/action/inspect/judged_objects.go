@@ -36,7 +36,8 @@ type judgedObject struct {
 
 func (o judgedObject) isValidFor(rec *state.Record, live inventory.Found, now time.Time) bool {
 	isSame := o.record == rec && o.live == live.Object && live.Err == nil
-	return isSame && o.Status == inventory.Ready && o.addedErr == nil && now.Sub(o.at) < judgementAge
+	isSettled := o.Status == inventory.Ready && o.addedErr == nil && o.scaled == "" // an autoscaler reports its count later
+	return isSame && isSettled && now.Sub(o.at) < judgementAge
 }
 
 // judgeObjects returns a result for each entry. A watch calls it at each event, so it only judges what has changed.
