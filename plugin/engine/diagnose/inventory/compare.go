@@ -126,6 +126,7 @@ func (c Comparison) compareBodies(
 	policy.FieldManager = fieldManager(rec)
 	if rec.IsOfHelm {
 		policy.InspectsHelm = true
+		policy.KeepsHeadless = true
 		policy.IgnoreSchema = true // Helm has applied them
 		c.Masker = c.Masker.With(listLiveWithSecrets(rec, live)...)
 	}

@@ -99,9 +99,8 @@ func planDeletions(d *draft, guards []prune.Filter, spared map[object.Ref]string
 	}
 }
 
-// describeForgotten gives no advice for an application, since the packages controller takes no flags.
 func (d *draft) describeForgotten(ref object.Ref, kept *prune.Kept) string {
-	if kept.Advice == "" || d.planner.FieldManager == PackagePolicy().FieldManager {
+	if kept.Advice == "" || d.planner.HasNoFlags {
 		return kept.Describe(ref)
 	}
 	return kept.Describe(ref) + ". " + kept.Advice

@@ -52,14 +52,10 @@ func blockHeadless(_ context.Context, s *subject) error {
 	return nil
 }
 
-// needsAddress reports whether the files have dropped the clusterIP: None of a live Service. An application keeps its
-// Service as in Deckhouse, since its user has no --recreate.
+// needsAddress reports whether the files have dropped the clusterIP: None of a live Service.
 func needsAddress(s *subject) bool {
 	c := s.comparison
-	if s.Ref.GroupKind() != kinds.Service || !isHeadless(s.Live) || c.policy.Helm != nil {
-		return false
-	}
-	if c.policy.InspectsHelm || c.policy.FieldManager == PackagePolicy().FieldManager || !leavesAddressOpen(c.files) {
+	if s.Ref.GroupKind() != kinds.Service || !isHeadless(s.Live) || c.policy.KeepsHeadless || !leavesAddressOpen(c.files) {
 		return false
 	}
 	// A run may have sent the live value back, so this tool may own it although the record lacks it.

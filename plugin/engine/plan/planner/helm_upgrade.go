@@ -37,6 +37,7 @@ func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
 		FieldManager:   upgrade.FieldManager,
 		ForceConflicts: user.ForceConflicts,
 		Prune:          true,
+		KeepsHeadless:  true,
 		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
 		Strategies:     func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
 		IgnoreSchema:   !upgrade.IsServerSide, // the server drops the undeclared fields of a patch

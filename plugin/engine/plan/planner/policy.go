@@ -32,6 +32,11 @@ type Policy struct {
 	Recreate bool
 	// RecreateRuns is like Recreate, but only for Jobs and bare Pods.
 	RecreateRuns bool
+	// KeepsHeadless leaves clusterIP: None in a Service whose files have dropped it, as Helm and Deckhouse do.
+	// Otherwise the Service must be replaced to get an address.
+	KeepsHeadless bool
+	// HasNoFlags is set if the user can't repeat the run with another flag.
+	HasNoFlags bool
 	// Replaceable has further objects of any kind that are replaced if the server refuses their update.
 	Replaceable sets.Set[object.Ref]
 	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
@@ -147,6 +152,8 @@ func PackagePolicy() Policy {
 		FieldManager:   "tazuna-packages",
 		ForceConflicts: true,
 		RecreateRuns:   true,
+		KeepsHeadless:  true,
+		HasNoFlags:     true,
 		Prune:          true,
 		HandsOver:      true,
 		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
