@@ -2,6 +2,7 @@ package schema
 
 import (
 	"context"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -101,14 +102,9 @@ func TestFaultsNeverQuoteValues(t *testing.T) {
 		"{type: string, x-deckhouse-validations: [{expression: 'int(self) < 3', message: too long}]}",
 	} {
 		s := settings(t, "properties:\n  password: "+schema+"\n")
-		for _, given := range []any{secret, []any{secret, secret}, map[string]any{secret: secret}} {
-			err := s.Validate(t.Context(), map[string]any{"password": given}, Check{})
-			if err == nil {
-				continue
-			}
-			if _, isMap := given.(map[string]any); !isMap { // messages contain the names of properties
-				assert.NotContains(t, err.Error(), secret, schema)
-			}
+		require.Error(t, s.Validate(t.Context(), map[string]any{"password": secret}, Check{}), schema)
+		for _, given := range []any{secret, []any{secret, secret}, map[string]any{"key": secret}} {
+			assert.NotContains(t, fmt.Sprint(s.Validate(t.Context(), map[string]any{"password": given}, Check{})), secret, schema)
 		}
 	}
 }

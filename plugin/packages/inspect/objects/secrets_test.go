@@ -10,13 +10,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-// stubServer serves Secrets and package versions. It answers requests for them with the given
+// stubServer serves an event that quotes a Secret. It answers requests for Secrets and package versions with the given
 // status codes.
 func stubServer(t *testing.T, secrets, versions int) *cluster.Client {
 	t.Helper()
@@ -33,11 +34,18 @@ func stubServer(t *testing.T, secrets, versions int) *cluster.Client {
 		case "/apis":
 			body = `{"kind":"APIGroupList","apiVersion":"v1","groups":[{"name":"deckhouse.io","versions":[{"groupVersion":"deckhouse.io/v1alpha1","version":"v1alpha1"}]}]}`
 		case "/api/v1":
-			body = `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":"v1","resources":[{"name":"secrets","kind":"Secret","namespaced":true,"verbs":["list"]}]}`
+			body = `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":"v1","resources":[{"name":"secrets","kind":"Secret","namespaced":true,"verbs":["list"]},` +
+				`{"name":"events","kind":"Event","namespaced":true,"verbs":["list"]}]}`
+		case "/api/v1/namespaces/demo/events":
+			body = `{"kind":"EventList","apiVersion":"v1","items":[{"metadata":{"name":"a","namespace":"demo"},"message":"denied for Kq7vXw2LpR9s",` +
+				`"involvedObject":{"apiVersion":"deckhouse.io/v1alpha1","kind":"Application","namespace":"demo","name":"shop"}}]}`
+		case "/apis/deckhouse.io/v1alpha1/namespaces/demo/applications":
+			body = `{"kind":"ApplicationList","apiVersion":"deckhouse.io/v1alpha1","items":[]}`
 		case "/apis/deckhouse.io/v1alpha1":
-			body = `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":"deckhouse.io/v1alpha1","resources":[{"name":"applicationpackageversions","kind":"ApplicationPackageVersion","verbs":["get"]}]}`
+			body = `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":"deckhouse.io/v1alpha1","resources":[{"name":"applicationpackageversions","kind":"ApplicationPackageVersion","verbs":["get"]},` +
+				`{"name":"applications","kind":"Application","namespaced":true,"verbs":["list"]}]}`
 		case "/api/v1/namespaces/demo/secrets":
-			code, body = secrets, `{"kind":"SecretList","apiVersion":"v1","items":[]}`
+			code, body = secrets, `{"kind":"SecretList","apiVersion":"v1","items":[{"metadata":{"name":"a","namespace":"demo"},"data":{"a":"S3E3dlh3MkxwUjlz"}}]}`
 		default:
 			code = versions
 		}
@@ -58,29 +66,37 @@ func stubServer(t *testing.T, secrets, versions int) *cluster.Client {
 	return c
 }
 
-// Secrets that the user may not read can't be masked, so there is a warning. After any
-// other error, nothing may be printed. The two cases must be distinguished, even if
-// both errors occur.
+// Secrets that the user may not read can't be masked, but the events are still shown. After any other error,
+// nothing may be printed. The two cases must be distinguished, even if both errors occur.
 func TestNothingIsShownIfSecretsAreUnknown(t *testing.T) {
 	const ok, forbidden, broken, absent = http.StatusOK, http.StatusForbidden, http.StatusBadRequest, http.StatusNotFound
 	app := &api.Application{}
 	app.Namespace, app.Name = "demo", "shop"
+	masked, unmasked := []string{"denied for " + mask.Hidden}, []string{"denied for Kq7vXw2LpR9s"}
 	for name, tt := range map[string]struct {
 		secrets, versions int
-		wantErr, shown    bool
+		shown             []string
 	}{
-		"everything is readable":                           {ok, absent, false, true},
-		"Secrets may not be read":                          {forbidden, absent, true, true},
-		"nothing may be read":                              {forbidden, forbidden, true, true},
-		"Secrets can't be read":                            {broken, absent, true, false},
-		"schemas can't be read":                            {ok, broken, true, false},
-		"Secrets are forbidden, and schemas can't be read": {forbidden, broken, true, false},
-		"Secrets can't be read, and schemas are forbidden": {broken, forbidden, true, false},
+		"everything is readable":                           {ok, absent, masked},
+		"schemas may not be read":                          {ok, forbidden, masked},
+		"Secrets may not be read":                          {forbidden, absent, unmasked},
+		"nothing may be read":                              {forbidden, forbidden, unmasked},
+		"Secrets can't be read":                            {broken, absent, nil},
+		"schemas can't be read":                            {ok, broken, nil},
+		"Secrets are forbidden, and schemas can't be read": {forbidden, broken, nil},
+		"Secrets can't be read, and schemas are forbidden": {broken, forbidden, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := (&Applications{Client: stubServer(t, tt.secrets, tt.versions)}).secrets(t.Context(), app)
-			assert.Equal(t, tt.wantErr, err != nil, "%v", err)
-			assert.Equal(t, tt.shown, err == nil || apierrors.IsForbidden(err), "%v", err)
+			client := stubServer(t, tt.secrets, tt.versions)
+			mapping, err := client.Mapping(t.Context(), schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
+			require.NoError(t, err)
+			lines, err := (&Applications{Client: client, mapping: mapping}).Events(t.Context(), app, mask.Masker{})
+			var shown []string
+			for _, line := range lines {
+				shown = append(shown, line.Message)
+			}
+			assert.Equal(t, tt.shown, shown)
+			assert.Equal(t, tt.shown == nil, err != nil, "%v", err)
 		})
 	}
 }
