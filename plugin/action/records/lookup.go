@@ -135,19 +135,6 @@ func (k *Lookup) SuggestMigration(ctx context.Context, rec *state.Record) {
 	}
 }
 
-// DescribeMissing says that a record doesn't exist, and names the environments that have one.
-func DescribeMissing(rec *state.Record) string {
-	var others []string
-	for _, at := range rec.Siblings {
-		others = append(others, cmp.Or(at.Qualifier, "(none)"))
-	}
-	if len(others) == 0 {
-		return fmt.Sprintf("manifest %s has no record", rec.Manifest)
-	}
-	return fmt.Sprintf("manifest %s has no record for environment %s, only for %s",
-		rec.Manifest, cmp.Or(rec.Qualifier, "(none)"), strings.Join(others, ", "))
-}
-
 // newStore returns the store for a client of ConnectFor.
 func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, recordNamespace state.RecordNamespace) *state.Store {
 	store := &state.Store{
@@ -165,4 +152,21 @@ func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, recordNa
 			l, l.UnlockCommand)
 	}
 	return store
+}
+
+// DescribeMissing says that a record doesn't exist, and names the environments that have one.
+func DescribeMissing(rec *state.Record) string {
+	return "manifest " + rec.Manifest + " " + DescribeLack(rec)
+}
+
+// DescribeLack is DescribeMissing without its subject.
+func DescribeLack(rec *state.Record) string {
+	var others []string
+	for _, at := range rec.Siblings {
+		others = append(others, cmp.Or(at.Qualifier, "(none)"))
+	}
+	if len(others) == 0 {
+		return "has no record"
+	}
+	return fmt.Sprintf("has no record for environment %s, only for %s", cmp.Or(rec.Qualifier, "(none)"), strings.Join(others, ", "))
 }

@@ -3,9 +3,7 @@ package run
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -88,16 +86,15 @@ func listClaims(
 	ctx context.Context,
 	client *cluster.Client, set *unstructured.Unstructured,
 ) ([]*unstructured.Unstructured, error) {
-	var names []string
-	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
-	for _, item := range templates {
-		template, _ := item.(map[string]any)
+	var owned []string
+	prefixes := kinds.ListClaimPrefixes(set.Object)
+	for i, template := range fields.MapsAt(fields.MapAt(set.Object, "spec"), "volumeClaimTemplates") {
 		if fields.MapAt(template, "metadata", "annotations")[rules.KappOwnedForDeletion] != nil {
-			names = append(names, regexp.QuoteMeta(fields.TextAt(template, "metadata", "name")+"-"+set.GetName()))
+			owned = append(owned, prefixes[i])
 		}
 	}
 	selector := kinds.PodSelector(set.Object)
-	if len(names) == 0 || selector == nil {
+	if len(owned) == 0 || selector == nil {
 		return nil, nil
 	}
 	m, err := client.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
@@ -109,9 +106,8 @@ func listClaims(
 		LabelSelector: selector.String(),
 		MetadataOnly:  true,
 	})
-	made := regexp.MustCompile(`^(` + strings.Join(names, "|") + `)-\d+$`)
 	return slices.DeleteFunc(all, func(u *unstructured.Unstructured) bool {
-		return !made.MatchString(u.GetName())
+		return !slices.Contains(owned, kinds.TrimOrdinal(u.GetName()))
 	}), err
 }
 

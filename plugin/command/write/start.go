@@ -3,7 +3,6 @@ package write
 import (
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
@@ -93,7 +92,7 @@ func (o *Options) Destroy(ctx context.Context, env *cli.Env, noHooks bool) error
 			return nil, err
 		}
 		for _, rec := range r.Unrecorded() {
-			env.Note("M%s: nothing to destroy%s.", strings.TrimPrefix(records.DescribeMissing(rec), "m"), r.SuggestHelm(ctx, rec))
+			env.Note("Manifest %s %s: nothing to destroy%s.", rec.Manifest, records.DescribeLack(rec), r.SuggestHelm(ctx, rec))
 		}
 		return r, nil
 	})
