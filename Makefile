@@ -83,6 +83,14 @@ demo: ## Show diff, state and packages on a real control plane (KEEP=1 leaves it
 	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo $(KUBERNETES)
 	@sh demo/demo.sh bin/demo
 
+.PHONY: check
+check: ## Before a commit: lint the changed packages, and run the unit tests
+	@sh test/tools/install.sh bin/tools $(GOLANGCI_LINT)
+	@changed=$$({ git diff --name-only --diff-filter=d HEAD; git ls-files --others --exclude-standard; } | \
+		grep -v -e '^test/controlplane/' -e '^test/helm/' -e /testdata/ | sed -n 's|^\(.*\)/[^/]*\.go$$|./\1|p' | sort -u); \
+	[ -z "$$changed" ] || $(LINT) $$changed
+	@$(MAKE) --no-print-directory test-unit
+
 .PHONY: test
 test: build ## Run all unit and integration tests, and the main scripts
 	@sh test/tools/test.sh main
