@@ -42,7 +42,7 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	options.AddBuildOverrideFlags(cmd, &o.source)
 	flags.For(cmd).BoolVar(&o.print.IncludeHooks, "include-hooks", false,
 		"Also print the hooks of charts, after the other objects", flags.Input)
-	flags.For(cmd).BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
+	flags.For(cmd).BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets, and passwords outside them", flags.Output)
 	options.AcceptManifestArgument(cmd)
 	return cmd
 }

@@ -67,7 +67,7 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 	options.AddClusterOverrideFlags(cmd, &o.source)
 	options.AddPlanFlags(cmd, &o.plan)
 	o.output.AddFlag(cmd, &text.ExplanationList{})
-	flags.For(cmd).BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
+	flags.For(cmd).BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets, and passwords outside them", flags.Output)
 	options.AddRecordNamespaceFlag(cmd, env)
 	return cmd
 }

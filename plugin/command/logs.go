@@ -80,7 +80,7 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 		flags.Selection)
 	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time", flags.Output)
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow", flags.Output)
-	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
+	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets, and passwords outside them", flags.Output)
 	options.AddRecordNamespaceFlag(cmd, env)
 	o.from.AddFlag(cmd)
 	return cmd

@@ -62,7 +62,7 @@ func (o *Options) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	o.Output.AddFlag(cmd, &report.Plan{})
 	f.BoolVar(&o.ShowSecrets, "show-secrets", false,
-		"Don't mask the values of Secrets, and of fields that were added by hand",
+		"Don't mask the values of Secrets, passwords outside them, and fields that were added by hand",
 		flags.Output, flags.NotInPlan, flags.NotInUndo)
 	o.AddTextFlags(cmd)
 }
