@@ -49,7 +49,7 @@ var failures = map[string]failure{
 		before: runs(forever), pod: "containers: [{name: app, image: MISSING}]", flag: failFast, cause: `ImagePull.*-missing`, also: `can't pull an image`,
 	},
 	"bare-pod-image": {
-		kind: "Pod", before: runs(forever), pod: strings.Replace(runs(forever), "IMAGE", "MISSING", 1), flag: failFast,
+		kind: "Pod", before: runs(forever), pod: strings.Replace(runs(forever), "IMAGE", "MISSING", 1), flag: failFast + " --explain",
 		cause: `ImagePull.*-missing`, also: `still runs its old image`,
 	},
 	"missing-variable": {
@@ -91,7 +91,7 @@ func TestApplyAndStatusNameTheCause(t *testing.T) {
 			if f.before != "" {
 				s.apply(0, newWorkload(kind, "web", f.before))
 			}
-			flags := []string{f.flag}
+			flags := strings.Fields(f.flag)
 			if f.accepted != "" {
 				flags = append(flags, "--fail-on=-"+f.accepted)
 			}
