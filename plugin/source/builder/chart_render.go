@@ -55,13 +55,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	request, err := b.HelmUpgrade.adapt(c, chart.Request{
-		Release:      chart.Release{Name: r.name, Namespace: b.releaseNamespace(r)},
-		Values:       r.values,
-		Capabilities: capabilities,
-		SkipCRDs:     !r.includeCRDs || b.SkipCRDs,
-		SkipSchema:   r.skipSchema || b.hasUnreadFiles(),
-	})
+	request, err := b.newRequest(r, c, capabilities)
 	if err != nil {
 		return content{}, err
 	}
@@ -101,6 +95,16 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.setValues(c, request, fromFiles)
 	renderer.describeValues(ctx, of, chart.KeySearch{Release: request.Release, Rendered: rendered, Shared: r.sharedValues, FromFiles: fromFiles})
 	return all, nil
+}
+
+func (b Builder) newRequest(r release, c *chart.Chart, capabilities chart.Capabilities) (chart.Request, error) {
+	return b.HelmUpgrade.adapt(c, chart.Request{
+		Release:      chart.Release{Name: r.name, Namespace: b.releaseNamespace(r)},
+		Values:       r.values,
+		Capabilities: capabilities,
+		SkipCRDs:     !r.includeCRDs || b.SkipCRDs,
+		SkipSchema:   r.skipSchema || b.hasUnreadFiles(),
+	})
 }
 
 // setValues lets a release tell its final values, with and without --set and its variants.
