@@ -2,8 +2,8 @@ package builder
 
 import (
 	"context"
+	"encoding/base64"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -159,5 +159,8 @@ func (b Builder) skips(mentions func(word string) bool) bool {
 		return false
 	}
 	words := []string{rules.KappGroup, secretsource.EncryptedMark}
-	return !slices.ContainsFunc(slices.AppendSeq(words, maps.Values(b.Overrides.Vars)), mentions)
+	for _, value := range b.Overrides.Vars {
+		words = append(words, value, base64.StdEncoding.EncodeToString([]byte(value))) // as in the data of a Secret
+	}
+	return !slices.ContainsFunc(words, mentions)
 }

@@ -15,7 +15,7 @@ func TestMaySkipBuildsWhatAffectsOthers(t *testing.T) {
 -- plain/kustomization.yaml --
 resources: [a.yaml]
 -- plain/a.yaml --
-{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {a: from-a-variable}}
+{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {a: from-a-variable}, data: {b: ZW5jb2RlZA==}}
 -- rules/kustomization.yaml --
 resources: [../plain, a.yaml]
 -- rules/a.yaml --
@@ -38,6 +38,7 @@ ENC[AES256_GCM,data:a]
 		"kustomization":            {manifest: kustomizeAt("plain"), isSkipped: true},
 		"file":                     {manifest: yamlAt("plain/a.yaml"), vars: override.Vars{"a": "unused"}, isSkipped: true},
 		"value of a variable":      {manifest: yamlAt("plain/a.yaml"), vars: override.Vars{"a": "from-a-variable"}},
+		"encoded variable":         {manifest: kustomizeAt("plain"), vars: override.Vars{"a": "encoded"}},
 		"file with rules":          {manifest: yamlAt("rules/a.yaml")},
 		"kustomization with rules": {manifest: kustomizeAt("rules")},
 		"label in a patch":         {manifest: kustomizeAt("patched")},
