@@ -3,7 +3,6 @@ package apply
 import (
 	"context"
 	"errors"
-	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -17,10 +16,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// attempt is one try to write, delete or find an object. It runs outside the loop, so it must
-// not use the node.
+// attempt is one try to write, delete or find an object. It runs outside the loop, so it has
+// neither the run nor the node.
 type attempt struct {
-	*run
+	*scope
 	planned *plan.Object
 	step    step
 	tries   int // number of attempts, this one included
@@ -72,12 +71,12 @@ func (r *run) startAttempt(n *node) {
 	n.tries++
 	if n.started.IsZero() {
 		n.started = r.clock.Now()
-		r.sendEvent(n, EventStarted, "")
+		r.events.sendEvent(n, EventStarted, "")
 		r.waiter.Expect(n.id, n.planned)
 	}
 	r.inflight++
 	a := attempt{
-		run:          r,
+		scope:        r.scope,
 		planned:      n.planned,
 		step:         n.step,
 		tries:        n.tries,
@@ -129,10 +128,10 @@ func (r *run) handleReport(n *node, rep attemptReport) {
 	n.step = rep.step
 	n.notes = append(n.notes, rep.notes...)
 	for _, w := range rep.warnings {
-		r.warn(n, w)
+		r.events.warn(n, w)
 	}
 	if rep.done != doneWritten && (rep.mayBeWritten || cluster.MayBeWritten(rep.err)) {
-		r.recordLostAnswer(n)
+		r.recorder.recordLostAnswer(n)
 	}
 	switch rep.done {
 	case doneWritten:
@@ -144,19 +143,19 @@ func (r *run) handleReport(n *node, rep attemptReport) {
 	case doneFound:
 		r.handleFound(n, rep.answer)
 	case doneMissing:
-		r.handleDeleted(n)
+		r.deleter.handleDeleted(n)
 	case doneDeleting:
 		r.waitDeleted(n, rep)
 	case doneKept:
-		r.handleKept(n, rep.kept)
+		r.deleter.handleKept(n, rep.kept)
 	case doneRefused:
-		r.setOutcome(n, OutcomeRefused, r.explainReport(n, rep))
+		r.setOutcome(n, OutcomeRefused, r.texts.explainReport(n, rep))
 	case doneTemporary:
 		r.tryLater(n, rep)
 	case doneStopped:
 		r.handleStopped(n)
 	default:
-		r.fail(n, r.explainReport(n, rep))
+		r.fail(n, r.texts.explainReport(n, rep))
 	}
 }
 
@@ -167,13 +166,13 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	n.trouble = trouble{}
 	n.applied = r.clock.Now()
 	n.uid = rep.answer.GetUID()
-	r.uids[n.uid] = n.planned.Ref
+	r.deleter.protect(n.uid, n.planned.Ref)
 	if owned.MayOwn(rep.answer) {
 		n.owner = rep.answer
 		n.writtenAt = owned.FindLastWrite(rep.answer)
 	}
-	r.setEntry(n, rep.entry)
-	r.sendEvent(n, EventApplied, "")
+	r.recorder.setEntry(n, rep.entry)
+	r.events.sendEvent(n, EventApplied, "")
 	dying := readiness.UnwantedDeletion(rep.answer.Object)
 	if dying != "" {
 		r.fail(n, explanation{reason: dying})
@@ -182,7 +181,7 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	r.expectReloads(n)
 	r.openEdges(n, order.NeedApplied)
 	r.handOver(n, rep.answer, n.uid, rep.answer.GetResourceVersion())
-	r.checkExchange(n.exchange)
+	r.exchanger.checkExchange(n.exchange)
 }
 
 // handleUnchanged handles an object that needs no write. The run waits for it if another object
@@ -196,11 +195,11 @@ func (r *run) handleUnchanged(n *node) {
 	}
 	if o.Strategy.Noop || o.Past.Finished {
 		n.ready = o.Past.JobEnd != readiness.JobFailed // the live state doesn't matter
-		r.recordFinishedJob(n)
+		r.recorder.recordFinishedJob(n)
 		r.setOutcome(n, OutcomeUnchanged, explanation{})
 		return
 	}
-	r.recordUnchanged(n)
+	r.recorder.recordUnchanged(n)
 	n.applied = r.clock.Now()
 	r.handOver(n, &unstructured.Unstructured{Object: o.Live}, o.UID, o.ResourceVersion)
 }
@@ -221,22 +220,22 @@ func (r *run) handleStopped(n *node) {
 func (r *run) tryLater(n *node, rep attemptReport) {
 	n.lastErr = rep.err
 	pause := backoff(n.tries)
-	limit := r.objectTimeout()
+	limit := r.exec.Policy.objectTimeout()
 	switch {
 	case r.stopping.Load():
 		r.handleStopped(n)
 	case r.clock.Since(n.started)+pause > limit:
-		r.fail(n, r.explainError(n, "no success within "+limit.String()+": ", rep.err))
+		r.fail(n, r.texts.explainError(n, "no success within "+limit.String()+": ", rep.err))
 	default:
 		n.phase = phasePausing
 		r.openLooseEdges(n)
-		reason := r.describeError(n.planned, rep.err)
+		reason := r.texts.describeError(n.planned, rep.err)
 		if reason != n.retryReason {
 			n.retryReason = reason
-			r.sendEvent(n, EventRetrying, reason)
+			r.events.sendEvent(n, EventRetrying, reason)
 		}
 		if n.tries == maxStaleRefusals && !n.planned.IsRemovedFromFiles() {
-			r.markLastingTrouble(n)
+			r.stalls.markLasting(n)
 		}
 		r.loop.Schedule(pause, func() {
 			if n.phase == phasePausing {
@@ -244,13 +243,4 @@ func (r *run) tryLater(n *node, rep attemptReport) {
 			}
 		})
 	}
-}
-
-// objectTimeout limits the time for all attempts at one object.
-func (r *run) objectTimeout() time.Duration {
-	limit := r.exec.Policy.ObjectTimeout
-	if limit > 0 {
-		return limit
-	}
-	return defaultObjectTimeout
 }

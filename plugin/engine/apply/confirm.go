@@ -46,7 +46,7 @@ func (r *run) endConfirmation() {
 		case c.failed != nil:
 			r.setOutcome(deletion, OutcomeSkipped, explanation{reason: "it depends on " + c.failed.name() + ", which failed"})
 		default:
-			r.startDeletion(deletion, r.lastGuards())
+			r.deleter.startLast(deletion)
 		}
 	}
 }

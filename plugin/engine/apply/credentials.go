@@ -27,7 +27,7 @@ func (r *run) failWaiting(err error) {
 	r.stopWrites(err)
 	for _, n := range r.nodes {
 		if n.planned != nil && n.phase == phaseWaiting {
-			r.fail(n, r.explainError(n, "", err))
+			r.fail(n, r.texts.explainError(n, "", err))
 		}
 	}
 }

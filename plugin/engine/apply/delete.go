@@ -140,7 +140,7 @@ func (a attempt) checkChanged(rep attemptReport, live *unstructured.Unstructured
 		rep.reason = "other users or controllers kept changing the object while it was being deleted"
 		return rep, true
 	case o.Op == plan.OpDelete:
-		c := a.newCandidate(o)
+		c := a.entries.newCandidate(o)
 		c.Live = live.Object
 		rep.done = doneKept
 		rep.kept = a.guards.check(c)
@@ -209,13 +209,13 @@ func (a attempt) propagation() metav1.DeletionPropagation {
 // isMissing reports whether an object doesn't exist, or its kind isn't served any more. A server
 // that is starting, or a proxy, may answer 404 for any kind. The object would then leave the
 // record and stay in the cluster, so discovery has to confirm it.
-func (r *run) isMissing(ctx context.Context, o *plan.Object, err error) bool {
+func (s *scope) isMissing(ctx context.Context, o *plan.Object, err error) bool {
 	switch {
 	case err == nil:
 		return false
 	case isUnserved(err):
-		r.exec.Client.InvalidateDiscovery()
-		_, err = r.exec.Client.Mapping(ctx, o.Ref.GroupKind(), o.Mapping.GVK.Version)
+		s.exec.Client.InvalidateDiscovery()
+		_, err = s.exec.Client.Mapping(ctx, o.Ref.GroupKind(), o.Mapping.GVK.Version)
 		return isUnserved(err)
 	default:
 		return apierrors.IsNotFound(err)
@@ -230,56 +230,6 @@ func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
 		rep.done = doneTemporary
 	}
 	return rep
-}
-
-// waitDeleted waits until the object is deleted.
-func (r *run) waitDeleted(n *node, rep attemptReport) {
-	n.written = true
-	n.applied = r.clock.Now()
-	n.uid = n.planned.UID
-	r.handOver(n, rep.answer, n.uid, "")
-}
-
-// handleDeleted handles the end of a deletion. A replacement then creates the new object.
-func (r *run) handleDeleted(n *node) {
-	if n.planned.Op == plan.OpReplace {
-		if r.stopping.Load() {
-			n.step = stepCreate
-			r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n)})
-			return
-		}
-		n.step = stepCreate
-		n.retryReason = ""
-		r.enqueue(n)
-		return
-	}
-	n.written = true
-	if len(n.planned.Loss.Finalized) > 0 && n.step != stepFinalized {
-		r.awaitFinalized(n)
-		return
-	}
-	n.ready = true
-	if n.exchange == nil { // a current holder stays in the record while it may be restored
-		r.removeEntry(n)
-	}
-	r.setOutcome(n, OutcomeDeleted, explanation{})
-}
-
-// handleKept ends a deletion that a guard prevents.
-func (r *run) handleKept(n *node, kept *prune.Kept) {
-	s := r.exec.Sessions[n.planned.Manifest]
-	if s != nil && kept.Forget {
-		s.Removed(n.planned.Key)
-		r.addShared(n.planned, kept)
-	}
-	outcome := OutcomeKept
-	switch {
-	case kept.ReadErr != nil:
-		outcome = OutcomeFailed
-	case kept.Refused:
-		outcome = OutcomeRefused
-	}
-	r.setOutcome(n, outcome, explanation{reason: kept.Reason})
 }
 
 // applySetID returns the ID of the ApplySet that an object belongs to.

@@ -141,13 +141,13 @@ func (r *run) startNode(n *node) {
 	case plan.OpRefuse, plan.OpBlocked:
 		r.setOutcome(n, OutcomeRefused, explanation{reason: n.planned.DescribeRefusal()})
 	case plan.OpError:
-		r.fail(n, r.explainError(n, "", n.planned.Err))
+		r.fail(n, r.texts.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
 		switch {
 		case n.planned.Handover.GoesFirst():
-			r.startEarlyDeletion(n)
+			r.exchanger.startGovernor(n)
 		case n.planned.Handover.StopsFirst():
-			r.startDeletion(n, r.buildGuards(r.findFailure()))
+			r.deleter.startEarly(n)
 		default:
 			r.deleteAfterConfirmation(n)
 		}
@@ -179,10 +179,12 @@ func (r *run) startGroup(n *node) {
 // setOutcome is settle for an outcome that doesn't come from the waiter.
 func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	if n.phase != phaseSettled {
-		r.waiter.Send(wait.Drop{ID: n.id})
+		r.dropWait(n)
 		r.settle(n, o, why)
 	}
 }
+
+func (r *run) dropWait(n *node) { r.waiter.Send(wait.Drop{ID: n.id}) }
 
 // settle sets the outcome of a node and starts or skips its dependants.
 func (r *run) settle(n *node, o Outcome, why explanation) {
@@ -196,11 +198,11 @@ func (r *run) settle(n *node, o Outcome, why explanation) {
 		n.elapsed = r.clock.Since(n.started)
 	}
 	r.open--
-	r.sendOutcome(n)
+	r.events.sendOutcome(n)
 	if n.isReopened && o == OutcomeFailed {
 		r.confirmation.failed = n
 	}
-	defer r.checkExchange(n.exchange)
+	defer r.exchanger.checkExchange(n.exchange)
 	if !o.isSuccess() {
 		r.endEdges(n)
 		return

@@ -22,7 +22,15 @@
 // needs no locks. An object that has to wait (for another attempt, or for the end of a deletion)
 // doesn't count against the limit of concurrent attempts.
 //
-// wait.go hands each object to the waiter, and turns its reports into outcomes.
+// The run schedules the nodes, and leaves the rest to its parts:
+//
+//   - recorder writes the records, and ending decides what they say about a manifest.
+//   - deleter starts and ends deletions.
+//   - exchanger restores the objects of a failed exchange, and the governors.
+//   - reporter sends the events, and explainer masks their texts.
+//   - stallFinder and ownedChecker add warnings.
+//
+// An attempt only has the scope, which any goroutine may use. wait.go hands each object to the waiter, and turns its reports into outcomes.
 // retry.go decides about a single error. The guards of deletions are in package prune.
 //
 // # Invariants

@@ -17,12 +17,12 @@ import (
 )
 
 // sendDryRun sends the write of an object as a dry run, without preconditions.
-func (r *run) sendDryRun(ctx context.Context, o *plan.Object) error {
+func (s *scope) sendDryRun(ctx context.Context, o *plan.Object) error {
 	isApplied := o.Op.Writes() && o.Op != plan.OpReplace && o.MappingKnown && !o.Mapping.SupportsOnlyPut() && !o.Request.HasRepeats
 	if !isApplied {
 		return nil
 	}
-	policy := r.exec.Policy
+	policy := s.exec.Policy
 	if o.Request.Patch == nil {
 		options := cluster.ApplyOptions{
 			DryRun:     true,
@@ -30,11 +30,11 @@ func (r *run) sendDryRun(ctx context.Context, o *plan.Object) error {
 			Manager:    policy.FieldManager,
 			Validation: policy.Validation,
 		}
-		_, err := r.exec.Client.Apply(ctx, o.Mapping, o.Request.Send, options)
+		_, err := s.exec.Client.Apply(ctx, o.Mapping, o.Request.Send, options)
 		return err
 	}
 	options := cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager, Validation: policy.Validation}
-	_, err := r.exec.Client.Patch(ctx, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.JSONPatchType, o.Request.Patch.Data, options)
+	_, err := s.exec.Client.Patch(ctx, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.JSONPatchType, o.Request.Patch.Data, options)
 	if apierrors.IsConflict(err) { // the write plans the object again
 		return nil
 	}
@@ -60,7 +60,7 @@ func (r *run) endDryRun(n *node, err error) {
 	}
 	checked := n.dryRunFor
 	if checked.phase == phaseBlocked {
-		r.fail(checked, r.explainError(checked, "the server still refuses it: ", err))
+		r.fail(checked, r.texts.explainError(checked, "the server still refuses it: ", err))
 	}
 	n.blocked = &explanation{reason: checked.name() + " doesn't pass its dry run"}
 	r.endEdges(n)
@@ -72,7 +72,7 @@ func isRefusal(err error) bool {
 }
 
 // retry repeats a request while admission may not know the run's earlier writes. It runs outside the loop.
-func (r *run) retry(ctx context.Context, mayPass func(error) bool, send func() error) error {
+func (s *scope) retry(ctx context.Context, mayPass func(error) bool, send func() error) error {
 	for tries := 1; ; tries++ {
 		err := send()
 		if err == nil || !mayPass(err) || tries == maxStaleRefusals {
@@ -81,7 +81,7 @@ func (r *run) retry(ctx context.Context, mayPass func(error) bool, send func() e
 		select {
 		case <-ctx.Done():
 			return err
-		case <-r.clock.After(backoff(tries)):
+		case <-s.clock.After(backoff(tries)):
 		}
 	}
 }

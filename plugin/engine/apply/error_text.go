@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,44 +16,57 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
-// explainReport explains the outcome of an attempt.
-func (r *run) explainReport(n *node, rep attemptReport) explanation {
-	if rep.reason != "" {
-		return explanation{reason: r.scrub(n.planned, rep.reason), err: rep.err}
-	}
-	return r.explainError(n, "", rep.err)
+// explainer turns errors and logs into texts without secret values.
+type explainer struct {
+	exec *Executor
+	plan *plan.Plan
+	logs func() *podlog.Reader
 }
 
-func (r *run) explainError(n *node, prefix string, err error) explanation {
-	return explanation{reason: prefix + r.describeError(n.planned, err), err: err}
+func newExplainer(e *Executor, p *plan.Plan) *explainer {
+	x := &explainer{exec: e, plan: p}
+	x.logs = sync.OnceValue(x.newLogReader)
+	return x
+}
+
+// explainReport explains the outcome of an attempt.
+func (x *explainer) explainReport(n *node, rep attemptReport) explanation {
+	if rep.reason != "" {
+		return explanation{reason: x.scrub(n.planned, rep.reason), err: rep.err}
+	}
+	return x.explainError(n, "", rep.err)
+}
+
+func (x *explainer) explainError(n *node, prefix string, err error) explanation {
+	return explanation{reason: prefix + x.describeError(n.planned, err), err: err}
 }
 
 // describeError describes an error about an object, without the object's name and without secret values.
-func (r *run) describeError(o *plan.Object, err error) string {
-	return r.scrub(o, errorText(err)) + apierror.Advice(err, o.Request.Send) + r.nameObstacles(o, err)
+func (x *explainer) describeError(o *plan.Object, err error) string {
+	return x.scrub(o, errorText(err)) + apierror.Advice(err, o.Request.Send) + x.nameObstacles(o, err)
 }
 
 // scrub hides the secret values of one object in a text.
-func (r *run) scrub(o *plan.Object, text string) string {
-	return r.masker().ScrubAnswer(text, o.Desired.Body, o.Request.Send, o.Live)
+func (x *explainer) scrub(o *plan.Object, text string) string {
+	return x.masker().ScrubAnswer(text, o.Desired.Body, o.Request.Send, o.Live)
 }
 
 // newLogReader hides the secret values of all objects of the run. Events and logs may contain any
 // of them.
-func (r *run) newLogReader() *podlog.Reader {
+func (x *explainer) newLogReader() *podlog.Reader {
 	var bodies []map[string]any
-	for _, o := range r.plan.Objects {
+	for _, o := range x.plan.Objects {
 		bodies = append(bodies, o.Desired.Body, o.Live)
 	}
-	return podlog.NewReader(r.exec.Logs, r.masker().With(bodies...))
+	return podlog.NewReader(x.exec.Logs, x.masker().With(bodies...))
 }
 
-func (r *run) masker() mask.Masker {
-	masker := r.plan.Masker
-	if r.exec.Masker != nil {
-		masker = *r.exec.Masker
+func (x *explainer) masker() mask.Masker {
+	masker := x.plan.Masker
+	if x.exec.Masker != nil {
+		masker = *x.exec.Masker
 	}
-	return masker.WithSecrets(r.exec.Hasher.Secrets)
+	return masker.WithSecrets(x.exec.Hasher.Secrets)
 }
 
 // errorText describes an error with one line for each cause. The server's own message has them in

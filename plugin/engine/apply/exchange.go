@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -21,10 +20,42 @@ type exchange struct {
 	isDecided bool
 }
 
+// exchanger follows the exchanges and the governors of a run, and restores their objects after a failure.
+type exchanger struct {
+	*scope
+	run      scheduler
+	nodes    []*node // only objects
+	deleter  *deleter
+	recorder *recorder
+	events   *reporter
+	// newContext is for restorations, which outlast a stop.
+	newContext func() (context.Context, context.CancelFunc)
+
+	// governors has the objects that were deleted first. Only the end of the run decides about them.
+	governors *exchange
+	restoring int // exchanges that are being restored
+}
+
+func newExchanger(r *run) *exchanger {
+	e := &exchanger{
+		scope:     r.scope,
+		run:       r,
+		nodes:     r.objects,
+		deleter:   r.deleter,
+		recorder:  r.recorder,
+		events:    r.events,
+		governors: &exchange{isDecided: true},
+	}
+	e.indexExchanges()
+	return e
+}
+
+func (e *exchanger) isRestoring() bool { return e.restoring > 0 }
+
 // indexExchanges joins each current holder with its next holders.
-func (r *run) indexExchanges() {
-	for _, currentHolder := range r.nodes {
-		if currentHolder.planned == nil || !currentHolder.planned.Handover.IsCurrentHolder {
+func (e *exchanger) indexExchanges() {
+	for _, currentHolder := range e.nodes {
+		if !currentHolder.planned.Handover.IsCurrentHolder {
 			continue
 		}
 		for _, d := range currentHolder.dependants {
@@ -44,18 +75,17 @@ func (n *node) passTo(nextHolder *node) {
 }
 
 // startCurrentHolders deletes the current holders of an object that reports a collision, ahead of the other deletions.
-func (r *run) startCurrentHolders(nextHolder *node) {
-	failure := r.findFailure()
-	if failure != "" || len(r.failedGates) > 0 || r.stopping.Load() {
+func (e *exchanger) startCurrentHolders(nextHolder *node) {
+	if findFailure(e.nodes) != "" || e.stopping.Load() {
 		return
 	}
-	for _, currentHolder := range r.objects {
+	for _, currentHolder := range e.nodes {
 		h := currentHolder.planned.Handover
 		isPending := currentHolder.phase == phaseBlocked && currentHolder.planned.Op == plan.OpDelete
 		if isPending && h.IsCurrentHolder && h.HasClaimant(nextHolder.planned.Ref) {
 			currentHolder.passTo(nextHolder)
 			nextHolder.trouble.isOutdated = true
-			r.startDeletion(currentHolder, r.buildGuards(failure))
+			e.deleter.startEarly(currentHolder)
 		}
 	}
 }
@@ -76,7 +106,7 @@ func (x *exchange) add(n *node) {
 }
 
 // checkExchange ends an exchange, which may be nil, as soon as its result is known.
-func (r *run) checkExchange(x *exchange) {
+func (e *exchanger) checkExchange(x *exchange) {
 	if x == nil || x.isDecided || slices.ContainsFunc(x.members, (*node).hasOpenWrite) {
 		return
 	}
@@ -88,11 +118,11 @@ func (r *run) checkExchange(x *exchange) {
 	x.isDecided = true
 	written := slice.Filter(x.members, func(n *node) bool { return n.written })
 	hasGiven := slices.ContainsFunc(written, func(n *node) bool { return n.shown.Handover.IsCurrentHolder })
-	if failed >= 0 && hasGiven && r.exec.Restore != nil {
-		r.startRestoration(written, x.members[failed].name()+" "+describeOutcome(x.members[failed]))
+	if failed >= 0 && hasGiven && e.exec.Restore != nil {
+		e.startRestoration(written, x.members[failed].name()+" "+describeOutcome(x.members[failed]))
 		return
 	}
-	r.removeDeleted(written)
+	e.removeDeleted(written)
 }
 
 // hasOpenWrite reports whether the write or the deletion of an object has yet to end.
@@ -115,32 +145,32 @@ func (n *node) hasOperator() bool {
 }
 
 // startRestoration restores the written members of a failed exchange, also while the run stops.
-func (r *run) startRestoration(written []*node, why string) {
+func (e *exchanger) startRestoration(written []*node, why string) {
 	var objects []*plan.Object
 	for _, n := range written {
 		n.entry = nil
-		r.setOutcome(n, OutcomeApplied, explanation{}) // it may still wait for its address
-		r.waiter.Send(wait.Drop{ID: n.id})
+		e.run.setOutcome(n, OutcomeApplied, explanation{}) // it may still wait for its address
+		e.run.dropWait(n)
 		objects = append(objects, n.shown)
 	}
-	r.restoring++
+	e.restoring++
 	go func() {
-		ctx, cancel := r.newCleanupContext()
+		ctx, cancel := e.newContext()
 		defer cancel()
 		var lost []string
-		err := r.retry(ctx, func(error) bool { return true }, func() (err error) {
-			lost, err = r.exec.Restore(ctx, objects)
+		err := e.retry(ctx, func(error) bool { return true }, func() (err error) {
+			lost, err = e.exec.Restore(ctx, objects)
 			return err
 		})
-		r.loop.Post(func() { r.endRestoration(written, why, lost, err) })
+		e.loop.Post(func() { e.endRestoration(written, why, lost, err) })
 	}()
 }
 
-func (r *run) endRestoration(written []*node, why string, lost []string, err error) {
-	r.restoring--
+func (e *exchanger) endRestoration(written []*node, why string, lost []string, err error) {
+	e.restoring--
 	for _, n := range written {
 		if err != nil {
-			r.warn(n, "not completely restored after "+why+": "+errorText(err))
+			e.events.warn(n, "not completely restored after "+why+": "+errorText(err))
 			continue
 		}
 		n.isRestored = true
@@ -148,14 +178,14 @@ func (r *run) endRestoration(written []*node, why string, lost []string, err err
 		n.ready = false
 		n.unready = false
 		if n.outcome == OutcomeFailed {
-			r.warn(n, "rolled back, because it failed")
+			e.events.warn(n, "rolled back, because it failed")
 			continue
 		}
 		n.outcome = OutcomeSkipped
 		n.explanation = explanation{reason: "restored, because " + why}
-		r.warn(n, n.explanation.reason)
+		e.events.warn(n, n.explanation.reason)
 	}
 	for _, text := range lost {
-		r.warnAbout(written[0].planned.Manifest, "not restored: "+text)
+		e.events.warnAbout(written[0].planned.Manifest, "not restored: "+text)
 	}
 }

@@ -91,31 +91,44 @@ type Executor struct {
 // written. The Result has the outcome of every object, even if there is an error.
 func (e *Executor) Run(ctx context.Context, p *plan.Plan, g order.Graph) (Result, error) {
 	r := newRun(e, p, g)
-	r.send(Event{Type: EventBegan})
+	r.events.send(Event{Type: EventBegan})
 	out, err := r.writeAndRecord(ctx)
-	r.send(r.newEndEvent(out, err))
+	r.events.send(newEndEvent(out, err))
 	return out, err
 }
 
 // writeAndRecord adds the objects to the records, runs the loop and saves the records.
 func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
-	if err := r.writeAhead(ctx); err != nil {
+	if err := r.recorder.writeAhead(ctx); err != nil {
 		return r.newUnstartedResult(err), err
 	}
 	r.execute(ctx)
-	warnAboutOwned := r.startOwnedCheck(ctx)
-	unsaved, err := r.save(ctx)
-	shared := r.recheckShared(ctx, unsaved)
+	warnAboutOwned := r.owned.start(ctx, r.objects)
+	end := ending{nodes: r.nodes, failedGates: r.failedGates, skippedGates: r.skippedGates, interrupted: r.interrupted}
+	unsaved, err := r.recorder.save(ctx, end)
+	shared := r.deleter.recheckShared(ctx, end, unsaved)
 	warnAboutOwned()
 	out := r.result(shared...)
 	out.Unsaved = unsaved
 	out.HasStarted = true
 	out.Succeeded = map[string]bool{}
 	for name := range r.exec.Sessions {
-		out.Succeeded[name] = r.hasSucceeded(name)
+		out.Succeeded[name] = end.hasSucceeded(name)
 	}
 	for _, m := range r.plan.Manifests { // an unchanged one has no session
-		out.Succeeded[m.Name] = r.hasSucceeded(m.Name)
+		out.Succeeded[m.Name] = end.hasSucceeded(m.Name)
 	}
 	return out, err
+}
+
+// maxAttempts is the number of concurrent attempts that are allowed now.
+func (e *Executor) maxAttempts() int {
+	limit := e.Concurrency
+	if limit < 1 {
+		limit = defaultConcurrency
+	}
+	if e.Window != nil {
+		limit = min(limit, max(1, e.Window()))
+	}
+	return limit
 }

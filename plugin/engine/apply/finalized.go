@@ -11,13 +11,13 @@ import (
 
 // awaitFinalized keeps a deletion open until its finalized dependents are deleted too, since their operator goes next.
 // A deletion in the foreground would remove them while the operator still finalizes their owner.
-func (r *run) awaitFinalized(n *node) {
+func (d *deleter) awaitFinalized(n *node) {
 	n.step = stepFinalized
-	if r.stopping.Load() {
-		r.handleStopped(n)
+	if d.stopping.Load() {
+		d.run.handleStopped(n)
 		return
 	}
-	r.enqueue(n)
+	d.run.enqueue(n)
 }
 
 // checkFinalized asks for another attempt while one of these dependents exists.

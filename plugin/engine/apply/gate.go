@@ -41,7 +41,7 @@ func (r *run) attachGates() {
 
 // hasPending reports whether an object, a gate or a confirmation of the run is still open.
 func (r *run) hasPending() bool {
-	return r.open > 0 || r.gates > 0 || r.restoring > 0 || r.confirmation.isActive
+	return r.open > 0 || r.gates > 0 || r.exchanger.isRestoring() || r.confirmation.isActive
 }
 
 // startGate runs a gate outside the loop.
@@ -69,7 +69,7 @@ func (r *run) relay(n *node, e Event) {
 	if e.Type == EventApplied && !slices.Contains(r.hooks, ref) {
 		r.hooks = append(r.hooks, ref)
 	}
-	r.send(e)
+	r.events.send(e)
 }
 
 // passGate starts the objects after a gate, or skips them if the gate failed.
@@ -85,7 +85,7 @@ func (r *run) passGate(n *node, err error) {
 	r.failedGates = append(r.failedGates, GateError{Name: n.group, Err: err})
 	first, _, _ := strings.Cut(err.Error(), "\n")
 	n.blocked = &explanation{reason: fmt.Sprintf("%s: %s", n.group, first), err: err}
-	r.send(Event{Type: EventWarning, Reason: n.blocked.reason}) // the error has the details
+	r.events.send(Event{Type: EventWarning, Reason: n.blocked.reason}) // the error has the details
 	if n.isGateStuck {
 		r.failFastAfterJobs()
 	}

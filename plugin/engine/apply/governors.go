@@ -2,35 +2,35 @@ package apply
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 
-// startEarlyDeletion deletes an object before those that it governs are written.
-func (r *run) startEarlyDeletion(n *node) {
+// startGovernor deletes an object before those that it governs are written.
+func (e *exchanger) startGovernor(n *node) {
 	if !n.planned.Handover.ReturnsOnFailure { // a rollback goes on beside its failures
-		r.startDeletion(n, r.buildGuards(""))
+		e.deleter.startDespiteFailures(n)
 		return
 	}
-	r.governors.add(n)
-	r.startDeletion(n, r.buildGuards(r.findFailure()))
+	e.governors.add(n)
+	e.deleter.startEarly(n)
 }
 
 // endGovernors creates the deleted governors again if the run has failed. They stay in their records until then.
-func (r *run) endGovernors() {
-	failure := r.findFailure()
-	if failure == "" && (len(r.failedGates) > 0 || r.interrupted || r.timedOut) {
+func (e *exchanger) endGovernors(hasFinished bool) {
+	failure := findFailure(e.nodes)
+	if failure == "" && !hasFinished {
 		failure = "the run didn't finish"
 	}
-	deleted := slice.Filter(r.governors.members, func(n *node) bool { return n.written })
-	if failure != "" && len(deleted) > 0 && r.exec.Restore != nil {
-		r.startRestoration(deleted, failure)
+	deleted := slice.Filter(e.governors.members, func(n *node) bool { return n.written })
+	if failure != "" && len(deleted) > 0 && e.exec.Restore != nil {
+		e.startRestoration(deleted, failure)
 		return
 	}
-	r.removeDeleted(deleted)
+	e.removeDeleted(deleted)
 }
 
 // removeDeleted drops the entries of those objects that the run has deleted.
-func (r *run) removeDeleted(nodes []*node) {
+func (e *exchanger) removeDeleted(nodes []*node) {
 	for _, n := range nodes {
 		if n.outcome == OutcomeDeleted {
-			r.removeEntry(n)
+			e.recorder.removeEntry(n)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // findFailure names an object that has failed so far, or that can't be written. The result is empty without one.
-func (r *run) findFailure() string {
-	for _, n := range r.nodes {
+func findFailure(nodes []*node) string {
+	for _, n := range nodes {
 		switch {
 		case n.planned == nil || n.planned.IsRemovedFromFiles() || n.planned.Strategy.FailureIgnored:
 		case n.phase == phaseSettled && !n.outcome.isSuccess():
@@ -39,7 +39,7 @@ func (a attempt) reportRefusedSuccessor(rep attemptReport, successor *plan.Objec
 	rep = a.reportFailure(rep, err)
 	if rep.done != doneStopped {
 		rep.reason = fmt.Sprintf("not deleted, because %s doesn't pass a dry run: %s",
-			successor.Ref.Brief(), a.describeError(successor, err))
+			successor.Ref.Brief(), a.texts.describeError(successor, err))
 	}
 	return rep
 }
@@ -54,18 +54,4 @@ func (n *node) isHandingOver() bool {
 		isDependant := func(o *plan.Object) bool { return o.Ref == d.node.planned.Ref }
 		return isUnwritten && slices.ContainsFunc(n.planned.Handover.Successors, isDependant)
 	})
-}
-
-// adviseOnTraffic names the objects whose traffic still waits for a workload.
-func (r *run) adviseOnTraffic(n *node) {
-	for _, d := range n.dependants {
-		mover := d.node.planned
-		movesTraffic := mover != nil && mover.Handover.MovesTraffic
-		if d.isResolved || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
-			continue
-		}
-		r.advised[mover.Ref.String()] = true
-		r.send(Event{Type: EventWarning, Manifest: mover.Manifest, Reason: fmt.Sprintf(
-			"%s keeps its old target until %s is ready. If the new Pods need that change first, use --wait=false", mover.Ref.Brief(), n.planned.Ref.Brief())})
-	}
 }

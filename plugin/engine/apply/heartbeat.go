@@ -23,9 +23,9 @@ func (r *run) heartbeat() {
 	if every <= 0 {
 		return
 	}
-	quiet := r.clock.Since(r.lastEvent)
+	quiet := r.clock.Since(r.events.lastEvent)
 	if quiet >= every {
-		r.send(Event{Type: EventProgress, Elapsed: r.clock.Since(r.start), Pending: r.listPending()})
+		r.events.send(Event{Type: EventProgress, Elapsed: r.clock.Since(r.start), Pending: r.listPending()})
 		quiet = 0
 	}
 	r.loop.Schedule(every-quiet, r.heartbeat)
@@ -76,7 +76,7 @@ func (n *node) startTime() time.Time {
 }
 
 // newEndEvent is the last event of a run.
-func (r *run) newEndEvent(out Result, runErr error) Event {
+func newEndEvent(out Result, runErr error) Event {
 	e := Event{Type: EventEnded, Elapsed: out.Elapsed, Counts: &out.Counts, Verdict: out.Verdict}
 	if runErr != nil {
 		e.Reason = runErr.Error()

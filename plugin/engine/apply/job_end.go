@@ -2,6 +2,7 @@ package apply
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"k8s.io/klog/v2"
@@ -16,7 +17,7 @@ import (
 )
 
 // noteJobEnd records what a report shows about the end of a Job with a TTL.
-func (r *run) noteJobEnd(n *node, report wait.Report) {
+func (r *recorder) noteJobEnd(ctx context.Context, n *node, report wait.Report) {
 	if n.step == stepGone || !readiness.HasTTL(n.planned.Desired.Body) {
 		return
 	}
@@ -29,7 +30,7 @@ func (r *run) noteJobEnd(n *node, report wait.Report) {
 	if n.entry != nil && n.jobEnd != "" && n.entry.JobEnd != n.jobEnd {
 		n.entry.JobEnd = n.jobEnd
 		r.setEntry(n, n.entry)
-		r.saveSoon(n.planned.Manifest)
+		r.saveSoon(ctx, n.planned.Manifest)
 	}
 }
 
@@ -37,28 +38,28 @@ func (r *run) noteJobEnd(n *node, report wait.Report) {
 const jobSaveDelay = 500 * time.Millisecond
 
 // saveSoon saves a record during the run. After a kill, only the record would tell that a removed Job has run.
-func (r *run) saveSoon(manifest string) {
+func (r *recorder) saveSoon(ctx context.Context, manifest string) {
 	if r.dueSaves.Has(manifest) {
 		return
 	}
 	r.dueSaves.Insert(manifest)
 	r.loop.Schedule(jobSaveDelay, func() {
 		r.dueSaves.Delete(manifest)
-		if err := r.exec.Sessions[manifest].SaveProgress(r.work); err != nil {
+		if err := r.exec.Sessions[manifest].SaveProgress(ctx); err != nil {
 			klog.V(2).InfoS("only the last save records the Job", "manifest", manifest, "error", err)
 		}
 	})
 }
 
 // recordFinishedJob records a Job that has run before, although it doesn't exist.
-func (r *run) recordFinishedJob(n *node) {
+func (r *recorder) recordFinishedJob(n *node) {
 	o := n.planned
 	if !o.Past.Finished {
 		return
 	}
-	old, _ := cmp.Or(r.records[o.Manifest], &state.Record{}).Find(o.Ref)
+	old, _ := cmp.Or(r.entries.records[o.Manifest], &state.Record{}).Find(o.Ref)
 	if old.Awaited || old.ContentHash != o.ContentHash {
-		r.setEntry(n, r.newEntry(o, nil))
+		r.setEntry(n, r.entries.newEntry(o, nil))
 	}
 }
 

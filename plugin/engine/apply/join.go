@@ -29,7 +29,7 @@ func (a attempt) join() attemptReport {
 		case errors.Is(err, errStopped):
 			return a.reportFailure(rep, err)
 		case !outdated || again == maxReplans:
-			rep.warnings = append(rep.warnings, "the object is recorded, but the record's label can't be added: "+a.describeError(rep.planned, err))
+			rep.warnings = append(rep.warnings, "the object is recorded, but the record's label can't be added: "+a.texts.describeError(rep.planned, err))
 			return rep
 		}
 		if over := a.replan(&rep, err); !over {

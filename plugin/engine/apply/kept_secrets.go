@@ -3,7 +3,6 @@ package apply
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,7 +16,7 @@ import (
 const markManager = "tazuna-kept"
 
 // markKeptSecrets must precede all deletions. If the run is killed later, only the marks show why the Secrets must stay.
-func (r *run) markKeptSecrets(ctx context.Context) error {
+func (r *recorder) markKeptSecrets(ctx context.Context) error {
 	for _, m := range r.plan.Manifests {
 		err := cluster.ForEach(m.KeptSecrets.Secrets, func(_ int, secret plan.KeptSecret) error {
 			return r.writeMark(ctx, secret.Ref, plan.KeptMark{Manifest: m.Name, Claims: m.KeptSecrets.Claims, UID: secret.UID})
@@ -30,31 +29,25 @@ func (r *run) markKeptSecrets(ctx context.Context) error {
 }
 
 // settleKeptSecrets takes the kept Secrets out of their records, and removes the marks of those that are back.
-func (r *run) settleKeptSecrets(ctx context.Context) {
+func (r *recorder) settleKeptSecrets(ctx context.Context, end ending) {
 	for _, m := range r.plan.Manifests {
 		session := r.exec.Sessions[m.Name]
-		if session != nil && len(m.KeptSecrets.Keys) > 0 && r.hasDeleted(m.KeptSecrets.Users) {
+		if session != nil && len(m.KeptSecrets.Keys) > 0 && end.hasDeleted(m.KeptSecrets.Users) {
 			for _, key := range m.KeptSecrets.Keys {
 				session.Removed(key)
 			}
 		}
-		if len(m.KeptSecrets.TakenBack) == 0 || !r.hasSucceeded(m.Name) {
+		if len(m.KeptSecrets.TakenBack) == 0 || !end.hasSucceeded(m.Name) {
 			continue
 		}
 		err := cluster.ForEach(m.KeptSecrets.TakenBack, func(_ int, ref object.Ref) error { return r.writeMark(ctx, ref, plan.KeptMark{}) })
 		if err != nil { // the mark only keeps the Secret from a deletion
-			r.send(Event{Type: EventWarning, Manifest: m.Name, Reason: "a Secret keeps the label " + plan.KeptLabel + ": " + err.Error()})
+			r.events.send(Event{Type: EventWarning, Manifest: m.Name, Reason: "a Secret keeps the label " + plan.KeptLabel + ": " + err.Error()})
 		}
 	}
 }
 
-func (r *run) hasDeleted(refs []object.Ref) bool {
-	return !slices.ContainsFunc(r.objects, func(n *node) bool {
-		return n.planned.IsRemovedFromFiles() && n.outcome != OutcomeDeleted && slices.Contains(refs, n.planned.Ref)
-	})
-}
-
-func (r *run) writeMark(ctx context.Context, ref object.Ref, mark plan.KeptMark) error {
+func (r *recorder) writeMark(ctx context.Context, ref object.Ref, mark plan.KeptMark) error {
 	m, err := r.exec.Client.Mapping(ctx, ref.GroupKind(), "v1")
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 
 // nameObstacles names the objects that left the files if they may hold the node port or the quota that
 // a write needs. They are only deleted after all writes. It returns "" for other errors.
-func (r *run) nameObstacles(o *plan.Object, err error) string {
+func (x *explainer) nameObstacles(o *plan.Object, err error) string {
 	isPort := apierrors.IsInvalid(err) && strings.Contains(err.Error(), "provided port is already allocated")
 	isQuota := apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 	if !isPort && !isQuota {
@@ -30,12 +30,12 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 			names = append(names, ref.String())
 		}
 	}
-	for _, other := range r.plan.Objects {
+	for _, other := range x.plan.Objects {
 		if other.IsRemovedFromFiles() && !other.Handover.StopsFirst() && !other.Handover.GoesFirst() {
 			add(other.Ref, other.Live)
 		}
 	}
-	for _, l := range r.plan.Leftover {
+	for _, l := range x.plan.Leftover {
 		add(object.Ref{
 			Group:     schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group,
 			Kind:      l.Kind,

@@ -63,20 +63,11 @@ func (a attempt) keepIfRecordedElsewhere(read time.Time) (*prune.Kept, error) {
 	filter := prune.OtherRecord{ClaimedBy: func(c prune.Candidate) (string, error) {
 		return a.others.findManifest(a.requests, c.Ref, read)
 	}}
-	kept := prune.First([]prune.Filter{filter}, a.newCandidate(a.planned))
+	kept := prune.First([]prune.Filter{filter}, a.entries.newCandidate(a.planned))
 	if kept != nil && errors.Is(context.Cause(a.requests), errStopped) {
 		return nil, errStopped
 	}
 	return kept, nil
-}
-
-// findEntry returns an object's entry in the record of a manifest.
-func (r *run) findEntry(manifest string, ref object.Ref) (state.Entry, bool) {
-	rec := r.records[manifest]
-	if rec != nil {
-		return rec.Find(ref)
-	}
-	return state.Entry{}, false
 }
 
 // requiredVersion returns the version that a write requires. An object that returns to a record may still

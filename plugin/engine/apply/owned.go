@@ -24,15 +24,23 @@ const (
 	maxOwnedCheck = 15 * time.Second
 )
 
-func (r *run) newOwnedSearch() owned.Search {
+// ownedChecker looks for failures below the objects that a run has written.
+type ownedChecker struct {
+	*scope
+	events *reporter
+	// hasReportedUnread is set after a warning that the last checks couldn't read something.
+	hasReportedUnread bool
+}
+
+func (o *ownedChecker) newSearch() owned.Search {
 	namespaces := sets.New[string]()
-	for _, o := range r.plan.Objects {
-		namespaces.Insert(o.Ref.Namespace)
+	for _, planned := range o.plan.Objects {
+		namespaces.Insert(planned.Ref.Namespace)
 	}
 	return owned.Search{
 		Namespaces:      sets.List(namespaces.Delete("")),
-		WaitRules:       r.exec.Policy.WaitRules,
-		MayListAllKinds: r.exec.Policy.AwaitsOperators,
+		WaitRules:       o.exec.Policy.WaitRules,
+		MayListAllKinds: o.exec.Policy.AwaitsOperators,
 	}
 }
 
@@ -45,52 +53,52 @@ type ownedCheck struct {
 	err           error
 }
 
-// startOwnedCheck looks for failures that the run has caused below its successful objects. It reads while the caller
-// saves the records. The result waits for the answers and sends the warnings.
-func (r *run) startOwnedCheck(ctx context.Context) (report func()) {
-	policy := r.exec.Policy
-	owners := slice.Filter(r.objects, func(n *node) bool {
+// start checks the successful objects. It reads while the caller saves the records.
+// The result waits for the answers and sends the warnings.
+func (o *ownedChecker) start(ctx context.Context, objects []*node) (report func()) {
+	policy := o.exec.Policy
+	owners := slice.Filter(objects, func(n *node) bool {
 		return n.owner != nil && n.outcome == OutcomeApplied && !n.planned.Strategy.NoWait && !n.planned.Strategy.NoAssociatedWait
 	})
-	if len(owners) == 0 || policy.NoWait || !policy.AwaitsOperators || r.stopping.Load() {
+	if len(owners) == 0 || policy.NoWait || !policy.AwaitsOperators || o.stopping.Load() {
 		return func() {}
 	}
 	done := make(chan []ownedCheck, 1)
 	go func() {
 		limited, cancel := context.WithTimeout(ctx, maxOwnedCheck)
 		defer cancel()
-		checks := r.checkOwned(limited, owners)
-		if left := r.findReactionTimeLeft(checks); left > 0 {
+		checks := o.check(limited, owners)
+		if left := o.findReactionTimeLeft(checks); left > 0 {
 			select {
-			case <-r.clock.After(left):
-				checks = r.checkOwned(limited, owners)
+			case <-o.clock.After(left):
+				checks = o.check(limited, owners)
 			case <-limited.Done():
 			}
 		}
 		done <- checks
 	}()
-	return func() { r.warnAboutOwned(<-done) }
+	return func() { o.warn(<-done) }
 }
 
-func (r *run) checkOwned(ctx context.Context, owners []*node) []ownedCheck {
-	search := r.newOwnedSearch()
-	reader := pods.NewSurvey(r.exec.Client, 1)
+func (o *ownedChecker) check(ctx context.Context, owners []*node) []ownedCheck {
+	search := o.newSearch()
+	reader := pods.NewSurvey(o.exec.Client, 1)
 	return cluster.MapBounded(defaultConcurrency, owners, func(n *node) ownedCheck {
 		found := search.Find(ctx, reader, n.owner)
-		check := ownedCheck{node: n, hasDependents: found.HasDependents, err: found.Err}
+		result := ownedCheck{node: n, hasDependents: found.HasDependents, err: found.Err}
 		first := slices.IndexFunc(found.Troubles, func(t owned.Trouble) bool { return t.IsFailure && !t.Since.Before(n.writtenAt) })
 		if first >= 0 {
-			check.failure = cause.Finder{Pods: reader, Logs: r.logs()}.DescribeOwned(ctx, n.owner, found.Troubles[first])
+			result.failure = cause.Finder{Pods: reader, Logs: o.texts.logs()}.DescribeOwned(ctx, n.owner, found.Troubles[first])
 		}
-		return check
+		return result
 	})
 }
 
-func (r *run) findReactionTimeLeft(checks []ownedCheck) (left time.Duration) {
+func (o *ownedChecker) findReactionTimeLeft(checks []ownedCheck) (left time.Duration) {
 	for _, c := range checks {
-		o := c.node.planned
-		if c.hasDependents && c.failure == "" && kinds.IsBuiltIn(o.Ref.Group) && changesMoreThanLabels(o) {
-			left = max(left, reactionTime-r.clock.Since(c.node.applied))
+		planned := c.node.planned
+		if c.hasDependents && c.failure == "" && kinds.IsBuiltIn(planned.Ref.Group) && changesMoreThanLabels(planned) {
+			left = max(left, reactionTime-o.clock.Since(c.node.applied))
 		}
 	}
 	return left
@@ -100,14 +108,14 @@ func changesMoreThanLabels(o *plan.Object) bool {
 	return o.Live == nil || slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return !d.Under("metadata.labels") })
 }
 
-func (r *run) warnAboutOwned(checks []ownedCheck) {
+func (o *ownedChecker) warn(checks []ownedCheck) {
 	for _, c := range checks {
 		switch {
 		case c.failure != "":
-			r.warn(c.node, "an object that it owns has failed: "+c.failure)
-		case c.err != nil && !r.hasReportedUnread:
-			r.hasReportedUnread = true
-			r.warn(c.node, "not checked: the objects that it owns: "+r.describeError(c.node.planned, c.err))
+			o.events.warn(c.node, "an object that it owns has failed: "+c.failure)
+		case c.err != nil && !o.hasReportedUnread:
+			o.hasReportedUnread = true
+			o.events.warn(c.node, "not checked: the objects that it owns: "+o.texts.describeError(c.node.planned, c.err))
 		}
 	}
 }

@@ -51,5 +51,5 @@ func (a attempt) explainOwnershipError(o *plan.Object, err error) string {
 	if !errors.As(err, &half) {
 		return ""
 	}
-	return "the new content is written, but the field ownership isn't updated yet (apply again): " + a.describeError(o, half.error)
+	return "the new content is written, but the field ownership isn't updated yet (apply again): " + a.texts.describeError(o, half.error)
 }

@@ -78,3 +78,12 @@ const (
 	// maxReplans limits how often an object is planned again because other users or controllers keep changing it.
 	maxReplans = 10
 )
+
+// objectTimeout limits the time for all attempts at one object.
+func (p Policy) objectTimeout() time.Duration {
+	limit := p.ObjectTimeout
+	if limit > 0 {
+		return limit
+	}
+	return defaultObjectTimeout
+}

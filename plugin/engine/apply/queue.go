@@ -29,7 +29,7 @@ func (r *run) enqueue(n *node) {
 
 // startQueued starts attempts until the limit of concurrent ones is reached.
 func (r *run) startQueued() {
-	for len(r.queue) > 0 && r.inflight < r.maxAttempts() {
+	for len(r.queue) > 0 && r.inflight < r.exec.maxAttempts() {
 		n, ok := heap.Pop(&r.queue).(*node)
 		if ok && n.phase == phaseQueued {
 			r.startAttempt(n)

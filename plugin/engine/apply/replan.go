@@ -47,7 +47,7 @@ func (a attempt) replan(rep *attemptReport, conflictErr error) bool {
 	if a.exec.Planner == nil || a.step == stepCreate {
 		rep.done = doneFailed
 		rep.err = conflictErr
-		rep.reason = "changed since the diff: " + a.describeError(rep.planned, conflictErr)
+		rep.reason = "changed since the diff: " + a.texts.describeError(rep.planned, conflictErr)
 		return true
 	}
 	next, err := a.exec.Planner.Replan(a.requests, rep.planned)

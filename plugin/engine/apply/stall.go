@@ -49,64 +49,74 @@ func (r *run) noteTrouble(n *node, report wait.Report) {
 	switch report.Type {
 	case wait.Waiting:
 		t.message = report.Reason
-		if t.reportsCollision {
-			r.startCurrentHolders(n)
+		if t.reportsCollision && len(r.failedGates) == 0 {
+			r.exchanger.startCurrentHolders(n)
 		}
-		isLasting = n.describeTrouble().MayHaveObstacle() && r.newStall([]*node{n}).HasObstacle()
+		isLasting = n.describeTrouble().MayHaveObstacle() && r.stalls.newStall([]*node{n}).HasObstacle()
 	case wait.Stuck:
 		isLasting = true
 	case wait.Slow:
 		t.isSlow = n.hasOperator() && !kinds.IsWorkload(n.planned.Ref) && n.exchange == nil
 		if t.isOutdated {
-			r.warn(n, "its operator may need some minutes to notice that the old object is deleted")
+			r.events.warn(n, "its operator may need some minutes to notice that the old object is deleted")
 		}
 	}
 	keepsFailing := t.isSlow && (t.reportsFailure || t.reportsCollision) // a healthy database may need minutes too
 	if isLasting || keepsFailing {
-		r.markLastingTrouble(n)
+		r.stalls.markLasting(n)
 	}
 }
 
-func (r *run) markLastingTrouble(n *node) {
-	n.trouble.isLasting = true
-	r.hasNewTrouble = true
+// stallFinder names the steps that the objects in trouble hold back.
+type stallFinder struct {
+	*scope
+	nodes, objects []*node
+	events         *reporter
+	// hasNewTrouble is set while announce has something to check.
+	hasNewTrouble bool
 }
 
-// announceStall names the held steps once for each object in trouble, as soon as the run has no other work.
-func (r *run) announceStall() {
+func (f *stallFinder) markLasting(n *node) {
+	n.trouble.isLasting = true
+	f.hasNewTrouble = true
+}
+
+// announce names the held steps once for each object in trouble, as soon as the run has no other work.
+// No attempt may be in flight.
+func (f *stallFinder) announce() {
 	mayProceed := func(n *node) bool { return n.isBusy() && !n.trouble.isLasting }
-	if !r.hasNewTrouble || r.inflight > 0 || r.stopping.Load() || slices.ContainsFunc(r.nodes, mayProceed) {
+	if !f.hasNewTrouble || f.stopping.Load() || slices.ContainsFunc(f.nodes, mayProceed) {
 		return
 	}
-	r.hasNewTrouble = false
-	troubled := slice.Filter(r.objects, func(n *node) bool { return n.isBusy() && !n.trouble.isAnnounced })
+	f.hasNewTrouble = false
+	troubled := slice.Filter(f.objects, func(n *node) bool { return n.isBusy() && !n.trouble.isAnnounced })
 	for _, n := range troubled {
 		n.trouble.isAnnounced = true
 	}
-	lines := r.newStall(troubled).Explain()
+	lines := f.newStall(troubled).Explain()
 	if len(lines) > 0 {
-		e := r.newWarning(troubled[0], strings.Join(lines, "\n"))
+		e := f.events.newWarning(troubled[0], strings.Join(lines, "\n"))
 		e.IsStall = true
-		r.send(e)
+		f.events.send(e)
 	}
 }
 
 // explainFailures returns Result.Held.
-func (r *run) explainFailures() []string {
+func (f *stallFinder) explainFailures() []string {
 	hasFailed := func(n *node) bool {
 		return !n.planned.IsRemovedFromFiles() && (n.outcome == OutcomeFailed || n.outcome == OutcomeRefused)
 	}
-	return r.newStall(slice.Filter(r.objects, hasFailed)).Explain()
+	return f.newStall(slice.Filter(f.objects, hasFailed)).Explain()
 }
 
-func (r *run) newStall(troubled []*node) held.Stall {
-	stall := held.Stall{Plan: r.plan}
+func (f *stallFinder) newStall(troubled []*node) held.Stall {
+	stall := held.Stall{Plan: f.plan}
 	for _, n := range troubled {
 		t := n.describeTrouble()
 		t.Writes = n.listHeldWrites()
 		stall.Troubles = append(stall.Troubles, t)
 	}
-	for _, n := range r.objects {
+	for _, n := range f.objects {
 		if held.IsDeletion(n.planned) && n.isHeld() {
 			stall.Deletions = append(stall.Deletions, n.planned)
 		}

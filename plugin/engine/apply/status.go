@@ -20,7 +20,7 @@ func (a attempt) patchStatus(rep *attemptReport) {
 	o := rep.planned
 	answer, err := a.writeStatus(o, rep.answer)
 	if err != nil {
-		rep.warnings = append(rep.warnings, fmt.Sprintf("its status could not be written: %s", a.describeError(o, err)))
+		rep.warnings = append(rep.warnings, fmt.Sprintf("its status could not be written: %s", a.texts.describeError(o, err)))
 		return
 	}
 	rep.answer = answer

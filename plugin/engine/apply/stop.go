@@ -67,7 +67,7 @@ func (r *run) failByTimeout(n *node) {
 	limit := r.exec.Policy.Timeout
 	switch {
 	case n.lastErr != nil:
-		r.fail(n, r.explainError(n, fmt.Sprintf("no success within the time limit of the run, %s: ", limit), n.lastErr))
+		r.fail(n, r.texts.explainError(n, fmt.Sprintf("no success within the time limit of the run, %s: ", limit), n.lastErr))
 	case n.step == stepCreate:
 		r.fail(n, explanation{reason: fmt.Sprintf("deleted but not recreated within the time limit of the run, %s", limit)})
 	default:
@@ -141,7 +141,7 @@ func (r *run) abandon(n *node) {
 	n.interrupted = true
 	switch {
 	case n.lastErr != nil:
-		r.fail(n, r.explainError(n, failedFast+" while retrying: ", n.lastErr))
+		r.fail(n, r.texts.explainError(n, failedFast+" while retrying: ", n.lastErr))
 	case n.planned.Op == plan.OpNone:
 		r.setOutcome(n, OutcomeUnchanged, explanation{})
 	default:

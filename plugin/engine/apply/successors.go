@@ -19,8 +19,8 @@ func (n *node) isUnconfirmedWorkload() bool {
 }
 
 // replacesDeleted reports whether a workload may take the place of one that the plan deletes.
-func (r *run) replacesDeleted(n *node) bool {
-	return slices.ContainsFunc(r.plan.Objects, func(old *plan.Object) bool {
+func replacesDeleted(p *plan.Plan, n *node) bool {
+	return slices.ContainsFunc(p.Objects, func(old *plan.Object) bool {
 		isLasting := kinds.IsWorkload(old.Ref) && !kinds.FindWorkload(old.Ref.GroupKind()).Ends
 		return old.Op == plan.OpDelete && isLasting && mayReplace(n.planned, old)
 	})

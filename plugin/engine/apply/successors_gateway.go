@@ -14,9 +14,9 @@ import (
 )
 
 // findFormerServer returns a deleted Ingress, Gateway or route that serves a host of a Gateway. The result may be nil.
-func (r *run) findFormerServer(gateway *plan.Object) *plan.Object {
-	hosts := r.listGatewayHosts(gateway)
-	for _, old := range r.plan.Objects {
+func findFormerServer(p *plan.Plan, gateway *plan.Object) *plan.Object {
+	hosts := listGatewayHosts(p, gateway)
+	for _, old := range p.Objects {
 		if old.Op != plan.OpDelete || isAttached(old.Ref, old.Live, gateway.Ref) {
 			continue
 		}
@@ -30,10 +30,10 @@ func (r *run) findFormerServer(gateway *plan.Object) *plan.Object {
 }
 
 // listGatewayHosts returns the hosts of a Gateway's listeners. Its routes in the plan narrow a listener for all hosts.
-func (r *run) listGatewayHosts(gateway *plan.Object) []string {
+func listGatewayHosts(p *plan.Plan, gateway *plan.Object) []string {
 	own := listHosts(gateway.Ref, gateway.Desired.Body)
 	var routed []string
-	for _, o := range r.plan.Objects {
+	for _, o := range p.Objects {
 		if isAttached(o.Ref, o.Desired.Body, gateway.Ref) {
 			routed = append(routed, listHosts(o.Ref, o.Desired.Body)...)
 		}

@@ -27,14 +27,15 @@ type waiter interface {
 
 func (r *run) newObserver() waiter {
 	policy := r.exec.Policy
+	hasDeletions := slices.ContainsFunc(r.plan.Objects, func(o *plan.Object) bool { return o.IsRemovedFromFiles() && o.Op == plan.OpDelete })
 	return observe.New(r.work, observe.Config{
 		Config: wait.Config{
 			Plan: r.plan,
 			Policy: wait.Policy{
 				NoWait:          policy.NoWait,
-				AwaitsUnchanged: r.deletes && !policy.IgnoreUnchanged, // deletions start when all objects are ready
+				AwaitsUnchanged: hasDeletions && !policy.IgnoreUnchanged, // deletions start when all objects are ready
 				RequireAllReady: policy.RequireAllReady,
-				Timeout:         cmp.Or(max(0, policy.WaitTimeout), r.objectTimeout()),
+				Timeout:         cmp.Or(max(0, policy.WaitTimeout), policy.objectTimeout()),
 				RunTimeout:      policy.Timeout,
 				WaitRules:       policy.WaitRules,
 				AwaitsOperators: policy.AwaitsOperators,
@@ -45,16 +46,16 @@ func (r *run) newObserver() waiter {
 			},
 			Started:       r.start,
 			ReadActivity:  r.readActivity,
-			Scrub:         r.scrub,
-			ScrubAll:      func(text string) string { return r.logs().Scrub(text) },
-			DescribeError: r.describeError,
+			Scrub:         r.texts.scrub,
+			ScrubAll:      func(text string) string { return r.texts.logs().Scrub(text) },
+			DescribeError: r.texts.describeError,
 		},
 		Client:        r.exec.Client,
 		Clock:         r.clock,
 		Loop:          r.loop,
 		IsMissing:     r.isMissing,
-		ReadLogs:      r.logs,
-		Owned:         r.newOwnedSearch(),
+		ReadLogs:      r.texts.logs,
+		Owned:         r.owned.newSearch(),
 		ManifestLabel: state.PartOfLabel,
 		Manifests:     len(r.exec.Sessions),
 		OwnerLabel:    policy.OwnerLabel,
@@ -117,31 +118,31 @@ func (r *run) handleWaitReport(report wait.Report) {
 	}
 	n := r.objects[report.ID]
 	n.isStuck = report.IsStuck
-	r.noteJobEnd(n, report)
+	r.recorder.noteJobEnd(r.work, n, report)
 	r.noteTrouble(n, report)
 	switch report.Type {
 	case wait.Began:
-		r.recordAwaited(n, report.IsResumable)
+		r.recorder.recordAwaited(n, report.IsResumable)
 	case wait.Reopened:
 		r.reopen(n)
 	case wait.Waiting, wait.Unstable:
-		e := r.newEvent(n, EventWaiting, explanation{reason: report.Reason, details: report.Details})
+		e := r.events.newEvent(n, EventWaiting, explanation{reason: report.Reason, details: report.Details})
 		e.Ready = false
 		e.Provisional = report.IsProvisional
 		e.IsRoutine = report.Type == wait.Waiting && !report.HasFault
-		r.send(e)
+		r.events.send(e)
 	case wait.Cleared:
-		r.sendOutcome(n)
+		r.events.sendOutcome(n)
 	case wait.Advanced:
 		r.openEdgesIf(n, func(d dependant) bool { return d.isMetBy(report.Progress) })
 	case wait.Slow:
-		r.adviseOnManifest(n.planned.Manifest)
-		r.adviseOnTraffic(n)
+		r.events.adviseOnManifest(n.planned.Manifest)
+		r.events.adviseOnTraffic(n)
 	case wait.Note, wait.Stuck:
-		r.hasReportedUnread = r.hasReportedUnread || report.Err != nil
-		e := r.newWarning(n, report.Reason)
+		r.owned.hasReportedUnread = r.owned.hasReportedUnread || report.Err != nil
+		e := r.events.newWarning(n, report.Reason)
 		e.Stuck = report.Type == wait.Stuck
-		r.send(e)
+		r.events.send(e)
 	case wait.Failing:
 		n.phase = phaseExplaining
 		n.unready = n.step != stepGone
@@ -154,7 +155,7 @@ func (r *run) endWait(n *node, report wait.Report) {
 	why := explanation{reason: report.Reason}
 	switch report.Type {
 	case wait.Deleted:
-		r.handleDeleted(n)
+		r.deleter.handleDeleted(n)
 		return
 	case wait.Left:
 		r.leaveWaiting(n, report.Reason)
@@ -166,11 +167,11 @@ func (r *run) endWait(n *node, report wait.Report) {
 		n.isSuspended = report.IsSuspended
 		r.noteReady(n, report.Reason)
 	case wait.Released:
-		r.recordAwaited(n, false)
+		r.recorder.recordAwaited(n, false)
 	case wait.Unconfirmed:
 		n.isUnconfirmed = true
 		n.lacksAddress = report.LacksAddress
-		r.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
+		r.recorder.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
 	}
 	if n.written && !n.isReopened && !kinds.IsBuiltIn(n.planned.Ref.Group) {
 		r.expectReloads(n) // its operator may only now have written the settings
@@ -184,7 +185,7 @@ func (r *run) endWait(n *node, report wait.Report) {
 // noteReady follows the readiness of an object. note may be empty.
 func (r *run) noteReady(n *node, note string) {
 	n.ready = true
-	r.recordAwaited(n, false)
+	r.recorder.recordAwaited(n, false)
 	if note != "" && !slices.Contains(n.notes, note) {
 		n.notes = append(n.notes, note)
 	}
@@ -218,7 +219,7 @@ func (r *run) reopen(n *node) {
 	n.isUnconfirmed = false
 	n.isReopened = true
 	r.open++
-	r.recordAwaited(n, true)
+	r.recorder.recordAwaited(n, true)
 }
 
 // inspector returns Event.Inspect for an object.
@@ -235,10 +236,10 @@ func (r *run) inspector(n *node) func() []string {
 	}
 }
 
-func (r *run) adviseOnManifest(manifest string) {
-	text := r.exec.WaitAdvice[manifest]
-	if text != "" && !r.advised[manifest] {
-		r.advised[manifest] = true
-		r.send(Event{Type: EventWarning, Manifest: manifest, Reason: text})
-	}
+// waitDeleted waits until the object is deleted.
+func (r *run) waitDeleted(n *node, rep attemptReport) {
+	n.written = true
+	n.applied = r.clock.Now()
+	n.uid = n.planned.UID
+	r.handOver(n, rep.answer, n.uid, "")
 }

@@ -127,7 +127,7 @@ func (a attempt) finishWrite(rep attemptReport, answer *unstructured.Unstructure
 	if rep.planned.Request.Status != nil {
 		a.patchStatus(&rep)
 	}
-	rep.entry = a.newWrittenEntry(rep.planned, rep.answer, a.mustCreate(rep.planned))
+	rep.entry = a.entries.newWrittenEntry(rep.planned, rep.answer, a.mustCreate(rep.planned))
 	return rep
 }
 
