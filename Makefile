@@ -33,7 +33,7 @@ LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.go
 export KUBERNETES ?= any
 
 # The stages of `make test-all`, in their order. test/tools/test.sh describes them.
-STAGES := main rest stress race oldest newest controlplane demos windows
+STAGES := main rest stress race long oldest newest controlplane demos windows
 
 # Where `make cluster` keeps its control plane.
 CLUSTER ?= .cluster
@@ -96,7 +96,7 @@ test: build ## Run all unit and integration tests, and the main scripts
 	@sh test/tools/test.sh main
 
 .PHONY: test-all
-test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes (SKIP='main rest' leaves out stages)
+test-all: build lint-servers vet-platforms ## Run every test once, and the main scripts also on the oldest and the newest Kubernetes (SKIP='main rest' leaves out stages)
 	$(if $(filter-out $(STAGES),$(SKIP)),$(error SKIP takes these stages: $(STAGES)))
 	@sh test/tools/test.sh $(filter-out $(SKIP),$(STAGES))
 

@@ -18,6 +18,8 @@ jobs:
       matrix:
         command:
           - make test-all
+          - make test test-rest KUBERNETES=1.29
+          - make test test-rest KUBERNETES=1.38
           - make vuln
           - sh test/node/kind.sh
           - make bench-all BENCHFLAGS=-requests-only
@@ -33,6 +35,6 @@ jobs:
         with:
           init-shell: none
       - name: Allow the sandbox of Chromium # Ubuntu's AppArmor denies it user namespaces
-        if: matrix.command == 'make test-all'
+        if: startsWith(matrix.command, 'make test')
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.command }}

@@ -13,6 +13,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/jsonpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // commands returns the commands of scripts, which doc.go describes.
@@ -269,11 +271,14 @@ func (run *script) attempt(ts *testscript.TestScript, program string, args []str
 }
 
 func cmdOwnControlplane(ts *testscript.TestScript, neg bool, args []string) {
+	isFlag := func(arg string) bool { return strings.HasPrefix(arg, "--") }
+	flags := slice.Filter(args, isFlag)
+	args = slice.Reject(args, isFlag)
 	if neg || len(args) > 1 {
-		ts.Fatalf("usage: own-controlplane [CONTEXT]")
+		ts.Fatalf("usage: own-controlplane [CONTEXT] [--FLAG...]")
 	}
 	run := of(ts)
-	own, err := run.start(ts.MkAbs("cp" + strings.Join(args, "")))
+	own, err := run.start(ts.MkAbs("cp"+strings.Join(args, "")), flags...)
 	ts.Check(err)
 	ts.Defer(func() {
 		if err := own.stop(); err != nil {

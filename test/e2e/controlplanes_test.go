@@ -18,9 +18,10 @@ import (
 const scriptsPerControlplane = 50
 
 // start starts another control plane in a directory, and returns its site.
-func (s site) start(dir string) (site, error) {
+func (s site) start(dir string, flags ...string) (site, error) {
 	var stderr strings.Builder
 	command := exec.Command(filepath.Join(s.bin, "controlplane"), "start", "--dir", dir, "--max-age", "30m", "--timeout", "5m")
+	command.Args = append(command.Args, flags...)
 	command.Stderr = &stderr
 	out, err := command.Output()
 	if err != nil {

@@ -72,7 +72,8 @@
 // A run must print no remark twice. If it passes --fail-on warning, its plan must have no warning.
 //
 // The condition [kubernetes:1.30] holds on that version of the server and on later ones. [ready-made]
-// holds unless the control plane was compiled from the sources of Kubernetes.
+// holds unless the control plane was compiled from the sources of Kubernetes. `make test-all` repeats a script with
+// one of these conditions on the oldest and the newest Kubernetes.
 //
 // Additional commands of scripts:
 //
@@ -103,9 +104,10 @@
 //	                          replace every match with the literal TEXT, and fail if a file doesn't
 //	                          change; ^ and $ match at each line, and '.*word.*\n' is a whole line
 //	mode OCTAL FILE           check the permissions of a file
-//	own-controlplane [CONTEXT]
+//	own-controlplane [CONTEXT] [--FLAG...]
 //	                          start a control plane for this script alone; with a name, it is an
-//	                          additional context, and its directory is $WORK/cpCONTEXT
+//	                          additional context, and its directory is $WORK/cpCONTEXT; the flags
+//	                          are those of controlplane start
 //	lone-controlplane         use a control plane alone, after other scripts of packages; their
 //	                          definitions and records are gone, but their workloads stay
 //	captured-files            copy test/testdata/formats/files, which earlier releases have applied

@@ -38,7 +38,7 @@ go_test() {
 		tee -a "$events" | "$dir/summary"
 }
 
-# use_samples makes the exhaustive tests run a seeded sample of their cases. The stage newest runs all cases.
+# use_samples makes the exhaustive tests run a seeded sample of their cases. The stage long runs all cases.
 use_samples() {
 	export TAZUNA_TEST_SAMPLE="${TAZUNA_TEST_SAMPLE:-1}"
 }
@@ -113,17 +113,35 @@ stage_capture() {
 	go_test -count=1 -run '^TestCaptureStoredFormat$' ./test/e2e
 }
 
-# oldest: the main scripts on the oldest supported Kubernetes.
-stage_oldest() {
-	start_cluster "$oldest"
-	go_test -short -run '^TestScripts$' ./test/e2e
+# find_scripts PATTERN prints the names of the scripts that match.
+find_scripts() {
+	grep -rlE -e "$1" test/e2e/testdata/script | sed 's|.*/||; s|\.txtar$||'
 }
 
-# newest: all tests on the newest Kubernetes, including those in long-tests.txt, with all their cases.
-stage_newest() {
+# test_version VERSION runs the main scripts, and those that have a condition on the servers.
+test_version() {
+	use_samples
+	start_cluster "$1"
+	find_scripts '\[!?(kubernetes:|ready-made)' | cat test/e2e/testdata/main-scripts.txt - >"$dir/scripts"
+	go_test -run "^TestScripts\$/$(match_names "$dir/scripts")" ./test/e2e
+}
+
+# oldest and newest: those scripts on the oldest and the newest supported Kubernetes.
+stage_oldest() { test_version "$oldest"; }
+stage_newest() { test_version "$newest"; }
+
+# long: the tests in long-tests.txt, and all cases of the tests and scripts that other stages only sample. Some
+# need the newest Kubernetes.
+stage_long() {
 	unset TAZUNA_TEST_SAMPLE
 	start_cluster "$newest"
-	go_test -timeout 90m ./test/e2e ./test/chaos ./plugin/...
+	find_scripts '\$\(sample ' >"$dir/scripts"
+	grep -rl --include='*_test.go' 'fixture\.Sample(' test/e2e plugin >"$dir/sampled"
+	xargs awk -F '[ (]' '/^func / { name = $2 } /fixture\.Sample\(/ && name ~ /^Test/ { print name }' <"$dir/sampled" |
+		cat test/tools/long-tests.txt - >"$dir/tests"
+	# shellcheck disable=SC2046 # each word is a package
+	go_test -run "$(match_names "$dir/tests")|^TestScripts\$/$(match_names "$dir/scripts")" \
+		./test/chaos $(sed 's|^|./|; s|/[^/]*$||' "$dir/sampled" | sort -u)
 }
 
 # controlplane: the tests of the compiled control plane itself.

@@ -19,6 +19,8 @@ type Options struct {
 	// Fsync makes etcd flush to disk. It is off by default, since it dominates the time of writes
 	// and only disk benchmarks need it.
 	Fsync bool
+	// QuietEtcd keeps a ready-made etcd from reporting its progress. The watch cache then can't prove that it is current.
+	QuietEtcd bool
 	// WithoutControllers leaves out the controller manager and the scheduler.
 	WithoutControllers bool
 	// Nodes is the number of stand-in nodes. A negative value means two, or zero without

@@ -20,6 +20,10 @@ import (
 // cluster waits for a part, so no process is left behind.
 const killAfter = time.Second
 
+// reportProgress lets the watch cache prove that it is current. With etcd 3.4, some reads would otherwise wait three
+// seconds. As a flag, it would stop the versions of etcd that neither know nor need it.
+const reportProgress = "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=250ms"
+
 // Servers implements cluster.Servers with installed programs.
 type Servers struct{}
 
@@ -27,16 +31,19 @@ type Servers struct{}
 func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, error) {
 	client := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdPeer)
+	var env []string
+	if !setup.QuietEtcd {
+		env = append(env, reportProgress)
+	}
 	return program("etcd", []string{
 		"--name=controlplane", "--data-dir=" + setup.Home.EtcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=controlplane=" + peer,
 		fmt.Sprintf("--unsafe-no-fsync=%t", !setup.Fsync),
-	}), nil
+	}, env...), nil
 }
 
-// APIServer implements cluster.Servers. It turns the watch cache off. An old etcd doesn't report
-// its progress, so some reads would wait three seconds for the cache.
+// APIServer implements cluster.Servers.
 func (Servers) APIServer(_ context.Context, setup cluster.Setup, flags []string) (cluster.Server, error) {
 	front, err := newFront(setup)
 	if err != nil {
@@ -46,7 +53,7 @@ func (Servers) APIServer(_ context.Context, setup cluster.Setup, flags []string)
 	if err != nil {
 		return nil, err
 	}
-	server := program("kube-apiserver", slices.Concat([]string{"--watch-cache=false"}, flags, []string{
+	server := program("kube-apiserver", slices.Concat(flags, []string{
 		"--secure-port=" + strconv.Itoa(setup.Ports.Backend),
 		"--egress-selector-config-file=" + egressFile,
 		"--enable-aggregator-routing=true", // connect to a Pod, not to the address of its Service
@@ -68,9 +75,10 @@ func (Servers) ControllerManager(flags []string) cluster.Server {
 // Scheduler implements cluster.Servers.
 func (Servers) Scheduler(flags []string) cluster.Server { return program("kube-scheduler", flags) }
 
-func program(name string, flags []string) cluster.Server {
+func program(name string, flags []string, env ...string) cluster.Server {
 	return func(ctx context.Context) error {
 		cmd := exec.CommandContext(ctx, name, flags...)
+		cmd.Env = append(os.Environ(), env...)
 		cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 		cmd.SysProcAttr = child.OwnGroup()
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
