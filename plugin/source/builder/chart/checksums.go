@@ -53,20 +53,45 @@ type hashedCall struct {
 	signature string
 }
 
+// hashedRendering has the signatures of the calls in one rendering of a hashed file.
+type hashedRendering struct {
+	file  string
+	calls []string
+}
+
 // hashedFiles remembers the random text of hashed files during one render.
 type hashedFiles struct {
-	// open has the last call in each file that is being rendered.
-	open  []hashedCall
+	// open has the files that are being rendered, and ended the last rendering of each file.
+	open  []hashedRendering
+	ended map[string]hashedRendering
 	texts map[hashedCall]string
+	// uneven has the files whose renderings make different calls, such as a helper that keeps its password in .Values.
+	uneven sets.Set[string]
+}
+
+func newHashedFiles(uneven sets.Set[string]) hashedFiles {
+	return hashedFiles{ended: map[string]hashedRendering{}, texts: map[hashedCall]string{}, uneven: uneven.Clone()}
 }
 
 func (h *hashedFiles) enter(file string) string {
-	h.open = append(h.open, hashedCall{file: file})
+	h.open = append(h.open, hashedRendering{file: file})
 	return ""
 }
 
 func (h *hashedFiles) leave() string {
-	h.open = h.open[:max(0, len(h.open)-1)]
+	if len(h.open) == 0 {
+		return ""
+	}
+	current := h.open[len(h.open)-1]
+	h.open = h.open[:len(h.open)-1]
+	earlier := h.ended[current.file]
+	bothHaveCalls := len(earlier.calls) > 0 && len(current.calls) > 0
+	if bothHaveCalls && !slices.Equal(earlier.calls, current.calls) {
+		h.uneven.Insert(current.file)
+	}
+	if len(current.calls) > 0 {
+		h.ended[current.file] = current
+	}
 	return ""
 }
 
@@ -75,14 +100,11 @@ func (h *hashedFiles) repeat(signature string, generate func() string) string {
 	if len(h.open) == 0 {
 		return generate()
 	}
-	call := &h.open[len(h.open)-1]
-	call.number++
-	call.signature = signature
-	if h.texts == nil {
-		h.texts = map[hashedCall]string{}
+	current := &h.open[len(h.open)-1]
+	current.calls = append(current.calls, signature)
+	call := hashedCall{file: current.file, number: len(current.calls), signature: signature}
+	if _, isKnown := h.texts[call]; !isKnown || h.uneven.Has(current.file) {
+		h.texts[call] = generate()
 	}
-	if _, isKnown := h.texts[*call]; !isKnown {
-		h.texts[*call] = generate()
-	}
-	return h.texts[*call]
+	return h.texts[call]
 }

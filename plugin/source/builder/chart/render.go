@@ -28,7 +28,19 @@ func (c *Chart) Render(ctx context.Context, r Request) (*Result, error) {
 	return result, nil
 }
 
+// render repeats the random text of hashed files. If a file makes other calls in its second rendering, a call may have
+// got the text of another one. Then it renders again, and such files repeat nothing.
 func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
+	generating := &generators{sample: r.Sample, pins: r.Pins.selectFor(r), hashed: newHashedFiles(nil)}
+	result, err := c.renderWith(ctx, r, generating)
+	if len(generating.hashed.uneven) == 0 {
+		return result, err
+	}
+	generating = &generators{sample: r.Sample, pins: generating.pins, hashed: newHashedFiles(generating.hashed.uneven)}
+	return c.renderWith(ctx, r, generating)
+}
+
+func (c *Chart) renderWith(ctx context.Context, r Request, generating *generators) (*Result, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -40,7 +52,6 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, err
 	}
 	files := prepared.files() // before addRoots adds a template
-	generating := &generators{sample: r.Sample, pins: r.Pins.selectFor(r)}
 	funcs := generating.funcs()
 	maps.Copy(funcs, ReplacedFunctions())
 	funcs[guardFunc] = guardText
