@@ -20,12 +20,16 @@ import (
 // A chart without lookup makes a new password in each run. If that is the whole value of a Secret's key, its call can
 // return the live value instead. The chart's copies and checksums of the password then stay the same too.
 
+// maxEncodings allows for a password that is itself the base64 of a random text.
+const maxEncodings = 2
+
 // randomValue is the key of a Secret whose value comes from one call of a random function.
 type randomValue struct {
 	secretKey
-	// call is a position in chart.Result.RandomTexts. isEncoded is set if the value is the base64 of that result.
+	// call is a position in chart.Result.RandomTexts. encodings is how often that result is put into base64 for the
+	// Secret's data. It is 0 for randBytes, which returns base64.
 	call      int
-	isEncoded bool
+	encodings int
 	// live is the value in the cluster, in base64.
 	live string
 }
@@ -92,10 +96,10 @@ func (m modes) findRandomValues(ctx context.Context, release chart.Release) ([]r
 func matchCalls(rendered secretValues, texts []string) (values []randomValue) {
 	calls := map[string][]randomValue{}
 	for i, text := range texts {
-		once := base64.StdEncoding.EncodeToString([]byte(text))
-		twice := base64.StdEncoding.EncodeToString([]byte(once))
-		calls[once] = append(calls[once], randomValue{call: i})
-		calls[twice] = append(calls[twice], randomValue{call: i, isEncoded: true})
+		for encodings := range maxEncodings + 1 {
+			calls[text] = append(calls[text], randomValue{call: i, encodings: encodings})
+			text = base64.StdEncoding.EncodeToString([]byte(text))
+		}
 	}
 	for place, value := range rendered {
 		if len(calls[value]) == 1 {
@@ -138,8 +142,8 @@ func (m modes) readLiveValues(ctx context.Context, release chart.Release, values
 func choosePins(values []randomValue) map[int]string {
 	texts := map[int]sets.Set[string]{}
 	for _, v := range values {
-		text, _ := object.DecodeBase64(v.live)
-		if v.isEncoded {
+		text := []byte(v.live)
+		for range v.encodings {
 			text, _ = object.DecodeBase64(string(text))
 		}
 		texts[v.call] = texts[v.call].Clone().Insert(string(text))
