@@ -1,9 +1,11 @@
 package planner
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/handover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
@@ -34,12 +36,19 @@ func checkAutoscalerRead(s *subject, err error) error {
 	return nil
 }
 
-// markLostAutoscalers marks the targets of the autoscalers that the run deletes first.
-func markLostAutoscalers(d *draft) {
+// markLostAutoscalers marks the targets of the autoscalers that the run deletes first. An autoscaler that a guard
+// keeps, or that isn't selected, still decides the count.
+func markLostAutoscalers(ctx context.Context, d *draft) {
+	if !d.planner.DeletesGovernorsFirst {
+		return
+	}
 	targets := map[object.Ref]bool{}
 	for _, e := range listPruned(d, handover.IsGovernor) {
-		target, _ := links.FindScaled(e.ref, d.live[e.ref].Object)
-		targets[target] = d.planner.DeletesGovernorsFirst
+		live := d.live[e.ref]
+		target, scales := links.FindScaled(e.ref, live.Object)
+		if scales && isSelected(d, e) {
+			targets[target] = prune.First(newGuards(ctx, d), e.candidate(live)) == nil
+		}
 	}
 	for _, s := range d.subjects {
 		s.losesAutoscaler = targets[s.Ref] && !s.scaled

@@ -45,6 +45,12 @@ func omitUnselected(d *draft) error {
 
 func (p Planner) selectsPart() bool { return !p.Only.Empty() || len(p.Except) > 0 }
 
+// isSelected decides about a removed entry before the desired objects are planned.
+func isSelected(d *draft, e *removedEntry) bool {
+	alone := &plan.Plan{Objects: []*plan.Object{newSelectable(d, e)}}
+	return !d.planner.Except[e.ref] && report.New(alone, d.plan.Masker).HasMatch(d.planner.Only)
+}
+
 // newSelectable converts a removed entry to an object for the selection. The guards haven't run
 // yet.
 func newSelectable(d *draft, e *removedEntry) *plan.Object {

@@ -87,7 +87,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := readLive(ctx, d); err != nil {
 		return nil, err
 	}
-	markLostAutoscalers(d)
+	markLostAutoscalers(ctx, d)
 	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}

@@ -70,6 +70,12 @@ func (r *Plan) Matches(s Selection) ([]bool, error) {
 	return out, checkSelection(r, s)
 }
 
+// HasMatch reports whether any object is selected. It is for a part of a plan, so it doesn't check the selection.
+func (r *Plan) HasMatch(s Selection) bool {
+	s.Kinds = singularKinds(r, s.Kinds)
+	return slices.ContainsFunc(r.Objects, s.selects)
+}
+
 func (s Selection) selects(o Object) bool {
 	return (len(s.Ops) == 0 || slices.Contains(s.Ops, o.Op)) &&
 		(len(s.Kinds) == 0 || slices.ContainsFunc(s.Kinds, o.isKind)) &&
