@@ -1,9 +1,12 @@
 package review
 
 import (
+	"bytes"
+	"encoding/json"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -74,16 +77,36 @@ func (o layout) describeFields(labels labeler, text item, parts []report.Change)
 	return items
 }
 
-// hasSameLayout reports whether the changed values explain the length of a text, and the number of its lines stays.
+// hasSameLayout reports whether the changed fields explain the changed lines of a text, and its length if no field is added
+// or removed.
 func hasSameLayout(c report.Change, parts []report.Change) bool {
+	if slices.ContainsFunc(parts, func(part report.Change) bool { return part.Reordered }) {
+		return false
+	}
+	if slices.ContainsFunc(parts, func(part report.Change) bool { return !part.Before.OK || !part.After.OK }) {
+		return countChangedLines(c) <= countOwnLines(parts)
+	}
 	before, after, _ := c.Texts()
 	growth := 0
 	for _, part := range parts {
-		if !part.Before.OK || !part.After.OK || part.Reordered {
-			return false
-		}
 		growth += len(printers.CompactJSON(part.After.V)) - len(printers.CompactJSON(part.Before.V))
 	}
 	a, b := splitLines(c)
 	return len(after)-len(before) == growth && len(a) == len(b) && countChangedLines(c) <= 2*len(parts)
+}
+
+// countOwnLines returns the most lines of an indented text that changed fields touch. The line before a field may
+// gain or lose a comma.
+func countOwnLines(parts []report.Change) (lines int) {
+	const commaLines = 2
+	for _, part := range parts {
+		for _, value := range []fields.Value{part.Before, part.After} {
+			if value.OK {
+				indented, _ := json.MarshalIndent(value.V, "", " ") // the value was parsed from JSON
+				lines += bytes.Count(indented, []byte("\n")) + 1
+			}
+		}
+		lines += commaLines
+	}
+	return lines
 }

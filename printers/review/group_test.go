@@ -92,6 +92,8 @@ func TestEachChangeAppearsOnce(t *testing.T) {
 		"masked-values-stay-apart":          {8, nil, []string{"3 Secrets", "staple"}},
 		"new-name-is-no-new-content":        {19, []string{"renamed from old-reader", "same content", "+ get on nodes", `aggregate-to-view"]  + "true"`, "basic → none"}, []string{"get on secrets"}},
 		"similar-changes-stay-apart":        {14, []string{"as the last item", "inserted as item 1", "template.spec.resources.limits.cpu  4 → 5", `80 → "80"`}, nil},
+		"data-stays-with-its-name":          {4, []string{"no data moves"}, []string{"same content"}},
+		"added-key-moves-no-line":           {8, []string{"other lines only move"}, nil},
 		"own-names-and-deletions":           {16, []string{ownName, "default → admin", "- 30 ConfigMaps"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

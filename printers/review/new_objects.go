@@ -74,10 +74,18 @@ func (o layout) compareWithSimilar(e *entry) {
 		e.attention = attentionChange
 	}
 	if r.Similar.IsDeleted && len(changes) == 0 {
-		e.addFact("", "same content")
+		e.addFact("", describeSameContent(e.ref()))
 	}
 	e.addFact("", describeFollowers(slice.Filter(all, r.FollowsName)))
 	o.addChanges(e, r, changes)
+}
+
+// describeSameContent doesn't let a reader think that data moves to the new name.
+func describeSameContent(ref object.Ref) string {
+	if plan.HoldsData(ref.GroupKind()) {
+		return "same spec, but no data moves"
+	}
+	return "same content"
 }
 
 // joinRenamed returns the deletions that the entry of a new name tells. One with rows of its own keeps its entry.
