@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/atomicfile"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // maxFileBytes limits the size of a saved plan, in bytes.
@@ -49,7 +50,7 @@ func Read(path string) (*File, error) {
 	case len(data) > maxFileBytes:
 		return nil, fmt.Errorf("read the saved plan %s: wanted at most %d bytes", path, maxFileBytes)
 	}
-	f, err := parse(data)
+	f, err := parse(inputfile.Decode(data))
 	if err != nil {
 		return nil, fmt.Errorf("%s is not a saved plan of this version: %w", path, err)
 	}

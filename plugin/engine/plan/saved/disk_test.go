@@ -56,6 +56,16 @@ func TestFailedWriteLeavesNoFile(t *testing.T) {
 	assert.Empty(t, left)
 }
 
+func TestReadIgnoresAByteOrderMark(t *testing.T) {
+	text, err := json.Marshal(made(t, planned(t, []string{settings}, nil), nil))
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "plan.json")
+	require.NoError(t, os.WriteFile(path, append([]byte("\ufeff"), text...), 0o600))
+	read, err := Read(path)
+	require.NoError(t, err)
+	assert.Equal(t, "SavedPlan", read.Kind)
+}
+
 func TestReadRefuses(t *testing.T) {
 	good, err := json.Marshal(made(t, planned(t, []string{settings}, nil), nil))
 	require.NoError(t, err)
