@@ -14,7 +14,8 @@
 //	adjust    refuse, block, replace or skip it     the list in adjust.go, adjust_*.go
 //
 // A NetworkPolicy passes them again if its result needs other types (prepare_derived_fields.go). An object with a new
-// name gets the drift of its predecessor (predecessor_drift.go).
+// name gets the drift of its predecessor (predecessor_drift.go). A workload that the run restarts is planned again
+// with its new count of restarts (complete_restarts.go).
 //
 // A new object is checked against its schema or by the server instead (create.go).
 //
