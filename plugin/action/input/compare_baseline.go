@@ -205,7 +205,7 @@ func (b *baseline) lacksEnvironment() bool {
 	if b.revision == nil || b.source.Environment == "" || len(b.source.Files) != 1 {
 		return false
 	}
-	data, err := b.revision.ReadFile(b.source.Files[0])
+	data, err := b.revision.ReadText(b.source.Files[0])
 	if err != nil || !config.IsTazunaFile(data) { // Load reports an error
 		return false
 	}

@@ -103,6 +103,6 @@ func (s Source) Environments() ([]config.Environment, error) {
 	if !is {
 		return nil, err
 	}
-	data, err := inputfile.Read(path)
+	data, err := inputfile.ReadText(path)
 	return config.Environments(data), err
 }

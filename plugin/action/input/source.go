@@ -272,7 +272,7 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 	if info.IsDir() {
 		return false, nil
 	}
-	data, err := s.revision.ReadFile(path)
+	data, err := s.revision.ReadText(path)
 	if err != nil {
 		return false, fmt.Errorf("-f: %w", err)
 	}
@@ -324,7 +324,7 @@ func (loader *Loader) LoadOptions(s Source) config.LoadOptions {
 	}
 	options.Vars, _ = override.ParseVars(s.Overrides.Vars) // Load reports the error
 	if s.hasNewFile {
-		options.ReadFile = s.readOldOrNew
+		options.ReadText = func(path string) ([]byte, error) { return inputfile.ReadTextWith(s.readOldOrNew, path) }
 	}
 	if !s.Offline {
 		options.Run = secretsource.RunCommand

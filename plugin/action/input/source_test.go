@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestStandardInputCanBeLoadedTwice(t *testing.T) {
@@ -32,4 +34,20 @@ func TestLenientIsNotSuggestedForATypo(t *testing.T) {
 		require.ErrorContains(t, err, "unknown field")
 		assert.Equal(t, isSuggested, strings.Contains(err.Error(), "--lenient"), field)
 	}
+}
+
+func TestEnvironmentsAreFoundInUTF16(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile(DefaultFile, []byte(fixture.UTF16("spec: {environments: {prod: {}}}")), 0o600))
+	s := Source{Files: []string{DefaultFile}}
+
+	declared, err := s.Environments()
+	require.NoError(t, err)
+	assert.Equal(t, []string{"prod"}, config.Names(declared))
+
+	s.hasNewFile = true
+	s.Environment = "prod"
+	l, err := (&Loader{}).Load(s)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"prod"}, config.Names(l.File.Declared), "a file that the revision lacks")
 }

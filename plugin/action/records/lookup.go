@@ -113,7 +113,7 @@ func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
 	s := k.Loaded.Source
 	s.Environment = name
 	s.Overrides.Vars = nil
-	data, err := inputfile.Read(k.Loaded.Path)
+	data, err := inputfile.ReadText(k.Loaded.Path)
 	if err == nil && config.Accepts(data, name) {
 		l = &input.Loaded{Source: s}
 		s.Lenient = true

@@ -25,7 +25,7 @@ func (k *Lookup) listNonPreviews() ([]config.Environment, error) {
 	if len(k.Loaded.File.Declared) == 0 {
 		return nil, nil
 	}
-	data, err := inputfile.Read(k.Loaded.Path)
+	data, err := inputfile.ReadText(k.Loaded.Path)
 	return config.LastingEnvironments(data), err
 }
 

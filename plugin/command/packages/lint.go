@@ -157,7 +157,7 @@ func (o *lintOptions) readConfig(isBuilt bool) (config lint.Config, findings []r
 			return nil, nil, err
 		}
 	}
-	data, err := inputfile.Read(file)
+	data, err := inputfile.ReadText(file)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -175,7 +175,7 @@ func (o *schedulerOptions) enabled() ([]schedule.Node, error) {
 	if o.graph == "" {
 		return modules, nil
 	}
-	data, err := inputfile.Read(o.graph)
+	data, err := inputfile.ReadText(o.graph)
 	if err != nil {
 		return nil, fmt.Errorf("--graph: %w", err)
 	}

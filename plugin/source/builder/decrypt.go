@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/secretsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // collected has the facts that the steps of one build report besides their objects.
@@ -38,9 +37,8 @@ type SecretFile struct {
 	IsRead bool
 }
 
-// readPlainText returns the text of an input file. It decrypts a file of SOPS.
-func (b Builder) readPlainText(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
-	data = inputfile.Decode(data)
+// decrypt decrypts the decoded text of a file of SOPS. It returns any other text unchanged.
+func (b Builder) decrypt(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
 	if m.Within != "" && secretsource.SOPSFormat(data, name) != "" {
 		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
 	}
@@ -87,14 +85,14 @@ func (b Builder) reader(ctx context.Context, m Manifest) func(file string) ([]by
 	}
 }
 
-// plainValues is plain for a values file.
+// plainValues is decrypt for a values file.
 func (b Builder) plainValues(ctx context.Context, m Manifest, data []byte, file string) ([]byte, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
 		b.collected.mu.Lock()
 		b.collected.empty = append(b.collected.empty, file)
 		b.collected.mu.Unlock()
 	}
-	return b.readPlainText(ctx, m, data, file)
+	return b.decrypt(ctx, m, data, file)
 }
 
 // secrets returns the decrypted values, and the sensitive values from Terraform.

@@ -145,7 +145,7 @@ func (e example) checkTazuna(t *testing.T) {
 	require.NoError(t, schemaOf(t, "tazuna.v1.json").Validate(document), "%s:\n%s", e.name, e.text)
 	options := config.LoadOptions{
 		Types:    ConfigTypes(),
-		ReadFile: otherFile,
+		ReadText: otherFile,
 		Exists:   func(string) bool { return true },
 	}
 	if strings.Contains(e.text, "\n  environments:") {

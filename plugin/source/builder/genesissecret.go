@@ -53,9 +53,9 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 			all.Warnings = append(all.Warnings, object.Warning{Text: err.Error()})
 			values = placeholders(secret)
 		}
-		var text []byte
-		text, err = b.Files.ReadFile(m.Path)
-		b.addSecretFile(m.Path, text, isRead)
+		var data []byte
+		data, err = b.Files.ReadFile(m.Path) // the digest covers the bytes
+		b.addSecretFile(m.Path, data, isRead)
 	}
 	if err != nil {
 		return content{}, err

@@ -143,7 +143,7 @@ func (b Builder) passOverrides(ctx context.Context, p *helmfile.Program) error {
 			given.Keys[i].Flag, override.FlagValues)
 	}
 	for _, file := range given.Files {
-		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)
+		data, err := b.plainValues(ctx, Manifest{}, file.Text(), file.Path)
 		if err != nil {
 			return err
 		}

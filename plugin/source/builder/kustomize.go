@@ -71,12 +71,13 @@ func (b Builder) runKustomization(ctx context.Context, m Manifest, read *reading
 	disk := newOverlay(b.Files)
 	charts := &inflater{Builder: b, manifest: m, disk: disk}
 	var encrypted []object.Warning
+	// The overlay reads bytes, because the files of generators must keep them.
 	disk.convert = func(path string, data []byte) ([]byte, error) {
 		switch {
 		case isKustomization(filepath.Base(path)) && (fetched || (read.texts[path] && read.hasCharts)):
 			return charts.inflate(ctx, path, inputfile.Decode(data))
 		case read.texts[path]:
-			return b.readPlainText(ctx, m, read.schemas.findCut(path, data), path)
+			return b.decrypt(ctx, m, read.schemas.findCut(path, inputfile.Decode(data)), path)
 		}
 		w := object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}
 		if secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {

@@ -82,7 +82,7 @@ func (b Builder) inflationValues(
 		if err != nil {
 			return nil, fmt.Errorf("wanted a file in or below the directory of the kustomization: %w", err)
 		}
-		return b.readPlainText(ctx, m, data, below(dir, file))
+		return b.decrypt(ctx, m, data, below(dir, file))
 	}
 	var valuesFiles []string
 	if c.ValuesFile != "" {

@@ -97,7 +97,7 @@ func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok b
 
 func (k kustomization) readResourceFile(path string) {
 	k.texts[canonicalPath(k.tree, path)] = true
-	data, err := k.readFile(path)
+	data, err := k.readText(path)
 	k.addError(err)
 	if err == nil && isBlank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)

@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // reading is the information about a kustomization's input files, collected before
@@ -161,14 +160,14 @@ func kustomizationFile(tree *git.Tree, dir string) (string, error) {
 
 // readInput reads a file that isn't a resource.
 func (r *reading) readInput(path string) ([]byte, error) {
-	data, err := r.readFile(path)
+	data, err := r.readText(path)
 	r.instructions = append(r.instructions, data)
 	return data, err
 }
 
-// readFile reads a regular file. A kustomization may name a device or a pipe, whose content
+// readText reads a regular file. A kustomization may name a device or a pipe, whose content
 // might never end.
-func (r *reading) readFile(path string) ([]byte, error) {
+func (r *reading) readText(path string) ([]byte, error) {
 	info, err := r.tree.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
 		err = notAFile(path)
@@ -176,6 +175,5 @@ func (r *reading) readFile(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := r.tree.ReadFile(path)
-	return inputfile.Decode(data), err
+	return r.tree.ReadText(path)
 }

@@ -21,7 +21,7 @@ func (b Builder) addValuesFiles(
 	given := b.Overrides.Values
 	fileKeys = map[string][]string{}
 	for _, file := range given.Files {
-		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)
+		data, err := b.plainValues(ctx, Manifest{}, file.Text(), file.Path)
 		if err != nil {
 			return nil, nil, err
 		}

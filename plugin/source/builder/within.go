@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 )
 
-// readWithin reads a file. If within is set, it refuses a file outside of that
+// readWithin reads a text file. If within is set, it refuses a file outside of that
 // directory, even if a link leads there.
 func (b Builder) readWithin(within, file string) ([]byte, error) {
 	if within == "" {
-		return b.Files.ReadFile(file)
+		return b.Files.ReadText(file)
 	}
 	isBelow := func(dir, path string) bool {
 		below, err := filepath.Rel(dir, path)
@@ -19,7 +19,7 @@ func (b Builder) readWithin(within, file string) ([]byte, error) {
 	if !isBelow(within, file) || (err == nil && !isBelow(canonicalPath(b.Files, within), resolved)) {
 		return nil, fmt.Errorf("%s is outside the artifact", file)
 	}
-	return b.Files.ReadFile(file)
+	return b.Files.ReadText(file)
 }
 
 // resolvePaths resolves file paths of a manifest. In an artifact, they are relative to the

@@ -42,20 +42,21 @@ func readYAMLOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	switch {
 	case m.Inline != nil:
-		return b.load(ctx, m, m.Inline, m.Path)
+		return b.loadStream(ctx, m, m.Inline, m.Path)
 	case m.Path == "-" && b.Stdin == nil:
 		return content{}, errors.New("there is no standard input to read")
 	case m.Path == "-":
-		return b.load(ctx, m, b.Stdin, "standard input")
+		return b.loadStream(ctx, m, b.Stdin, "standard input")
 	case strings.Contains(m.Path, "://"):
 		data, err := b.fetcher().Download(ctx, m.Path)
 		if err != nil {
 			return content{}, markUnavailable(err, true)
 		}
-		if secretsource.SOPSFormat(inputfile.Decode(data), m.Path) != "" {
+		text := inputfile.Decode(data)
+		if secretsource.SOPSFormat(text, m.Path) != "" {
 			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
 		}
-		return b.load(ctx, m, bytes.NewReader(data), mask.BareURL(m.Path))
+		return b.load(ctx, m, text, mask.BareURL(m.Path))
 	}
 	info, err := b.Files.Stat(m.Path)
 	if err != nil {
@@ -90,24 +91,27 @@ func (b Builder) loadFiles(ctx context.Context, m Manifest, files []string) (con
 }
 
 func (b Builder) loadFile(ctx context.Context, m Manifest, file string) (content, error) {
-	data, err := b.Files.ReadFile(file)
+	text, err := b.Files.ReadText(file)
 	if err != nil {
 		return content{}, err
 	}
-	return b.load(ctx, m, bytes.NewReader(data), file)
+	return b.load(ctx, m, text, file)
 }
 
-// load reads a stream of documents. They may include kapp configuration.
-func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string) (content, error) {
+func (b Builder) loadStream(ctx context.Context, m Manifest, r io.Reader, file string) (content, error) {
 	data, err := inputfile.ReadAll(r, inputfile.MaxBytes)
 	if err != nil {
 		return content{}, fmt.Errorf("read %s: %w", file, err)
 	}
-	data = inputfile.Decode(data)
+	return b.load(ctx, m, inputfile.Decode(data), file)
+}
+
+// load parses the documents of a decoded text. They may include kapp configuration.
+func (b Builder) load(ctx context.Context, m Manifest, data []byte, file string) (content, error) {
 	if b.skips(func(word string) bool { return bytes.Contains(data, []byte(word)) }) {
 		return content{isIncomplete: true}, nil
 	}
-	data, err = b.readPlainText(ctx, m, data, file)
+	data, err := b.decrypt(ctx, m, data, file)
 	if err != nil {
 		return content{}, err
 	}
@@ -214,7 +218,7 @@ func (l *lister) isOwnFile(path string) bool {
 	if !slices.Contains([]string{"tazuna.yaml", "tazuna.yml"}, filepath.Base(path)) {
 		return false
 	}
-	data, err := l.tree.ReadFile(path)
+	data, err := l.tree.ReadText(path)
 	return err == nil && config.IsTazunaFile(data)
 }
 
@@ -225,7 +229,7 @@ func (l *lister) isChartFile(path string) bool {
 		return false
 	}
 	var head struct{ Kind, Name string }
-	data, err := l.tree.ReadFile(path)
+	data, err := l.tree.ReadText(path)
 	return err == nil && yamlio.Unmarshal(data, path, &head) == nil && head.Kind == "" && head.Name != ""
 }
 

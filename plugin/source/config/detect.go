@@ -5,7 +5,6 @@ import (
 	"regexp"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // objectStart matches a text whose first key is apiVersion or kind.
@@ -19,7 +18,6 @@ func IsTazunaFile(data []byte) bool {
 	if len(data) > yamlio.MaxDocumentBytes {
 		return false
 	}
-	data = inputfile.Decode(data)
 	if objectStart.Match(data) && !bytes.Contains(data, []byte(Kind)) {
 		return false // a large object isn't parsed twice
 	}

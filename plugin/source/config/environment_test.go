@@ -22,7 +22,7 @@ const twoEnvironments = `spec:
 
 func parseFor(environment, text string) (*File, error) {
 	files := func(string) ([]byte, error) { return nil, errors.New("no such file") }
-	return Parse([]byte(text), "tazuna.yaml", LoadOptions{Environment: environment, Types: testTypes(), ReadFile: files})
+	return Parse([]byte(text), "tazuna.yaml", LoadOptions{Environment: environment, Types: testTypes(), ReadText: files})
 }
 
 func TestTemplatesSeeTheVariablesOfTheEnvironment(t *testing.T) {
@@ -79,7 +79,7 @@ func TestAnIncludedFileSeesVariablesButSetsNoContext(t *testing.T) {
 	t.Parallel()
 	parse := func(included string) (*File, error) {
 		return Parse([]byte(twoEnvironments+"  - includes: [{path: more.yaml}]"), "tazuna.yaml", LoadOptions{
-			Environment: "prod", Types: testTypes(), ReadFile: func(string) ([]byte, error) { return []byte(included), nil },
+			Environment: "prod", Types: testTypes(), ReadText: func(string) ([]byte, error) { return []byte(included), nil },
 		})
 	}
 	f, err := parse("spec: {manifests: [{name: a, type: yaml, path: {{ .Vars.db.host }}}]}")

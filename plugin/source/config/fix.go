@@ -34,13 +34,13 @@ func Fix(path string, o LoadOptions) ([]Fixed, error) {
 	o = o.withDefaults()
 	o.Lenient = true
 	texts := map[string]string{}
-	read := o.ReadFile
-	o.ReadFile = func(path string) ([]byte, error) {
+	read := o.ReadText
+	o.ReadText = func(path string) ([]byte, error) {
 		data, err := read(path)
 		texts[path] = string(data)
 		return data, err
 	}
-	data, err := o.ReadFile(path)
+	data, err := o.ReadText(path)
 	if err != nil {
 		return nil, fmt.Errorf("read tazuna file: %w", err)
 	}

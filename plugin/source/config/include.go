@@ -44,7 +44,7 @@ func (d *document) includeAll(n *yamlio.Node, at string, p *parts) {
 }
 
 func (d *document) include(i include) {
-	data, err := d.loader.options.ReadFile(i.path)
+	data, err := d.loader.options.ReadText(i.path)
 	var system *fs.PathError
 	switch {
 	case errors.As(err, &system):

@@ -12,7 +12,7 @@ import (
 // disk returns options with included files, and with paths that exist.
 func disk(files map[string]string, paths ...string) LoadOptions {
 	o := withTypes()
-	o.ReadFile = func(path string) ([]byte, error) {
+	o.ReadText = func(path string) ([]byte, error) {
 		text, ok := files[filepath.ToSlash(path)]
 		if !ok {
 			return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}

@@ -16,14 +16,14 @@ import (
 // Load reads the tazuna.yaml at path and its included files. It returns all errors in
 // their content as one *yamlio.Error.
 func Load(path string, o LoadOptions) (*File, error) {
-	data, err := o.withDefaults().ReadFile(path)
+	data, err := o.withDefaults().ReadText(path)
 	if err != nil {
 		return nil, fmt.Errorf("read tazuna file: %w", err)
 	}
 	return Parse(data, path, o)
 }
 
-// Parse does the same as Load for content that the caller has already read. path
+// Parse does the same as Load for text that the caller has read with inputfile.ReadText. path
 // appears in messages, and relative paths in the content are joined with its directory.
 func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 	l, err := load(data, path, o)
@@ -62,11 +62,8 @@ func load(data []byte, path string, o LoadOptions) (*loader, error) {
 }
 
 func (o LoadOptions) withDefaults() LoadOptions {
-	if o.ReadFile == nil {
-		o.ReadFile = func(path string) ([]byte, error) {
-			data, err := o.Files.ReadFile(path)
-			return inputfile.Decode(data), err
-		}
+	if o.ReadText == nil {
+		o.ReadText = o.Files.ReadText
 	}
 	if o.Exists == nil {
 		o.Exists = o.Files.Exists
@@ -155,7 +152,6 @@ func (r Reader) expand(
 func (r Reader) execute(
 	data []byte, base *template.Template, variables any, rewrites ...rewrite,
 ) (marked string, ok bool) {
-	data = inputfile.Decode(data)
 	if line, err := inputfile.CheckEncoding(data); err != nil {
 		r.FoundAt(line, "", "%v", err)
 		return "", false

@@ -267,7 +267,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("spec: {tests: [{type: WaitUntil, waitUntil: {resource: {apiVersion: v1, kind: a}, name: b, condition: c}}]}")
 	f.Fuzz(func(t *testing.T, text string) {
 		o := ofVersion("1.0.0")
-		o.ReadFile = func(string) ([]byte, error) { return []byte(text), nil } // a file that includes itself
+		o.ReadText = func(string) ([]byte, error) { return []byte(text), nil } // a file that includes itself
 		o.Exists = func(string) bool { return false }
 		file, err := Parse([]byte(text), "tazuna.yaml", o)
 		if err != nil {

@@ -18,7 +18,7 @@ func (d *document) rules(n *yamlio.Node, at string) {
 		if path == "" || d.Findings() > before {
 			return
 		}
-		data, err := d.loader.options.ReadFile(path)
+		data, err := d.loader.options.ReadText(path)
 		var system *fs.PathError
 		switch {
 		case errors.As(err, &system):

@@ -23,7 +23,7 @@ func TestNamedRules(t *testing.T) {
 		}
 		return []byte(text), nil
 	}
-	o := LoadOptions{ReadFile: read}
+	o := LoadOptions{ReadText: read}
 	f, err := Parse([]byte("spec:\n  rules: [rules.yaml, more.yaml]\n  manifests: []\n"), "dir/tazuna.yaml", o)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"team": "blue", "cost": "1"}, f.Tazuna.Spec.Rules.AdditionalLabels)

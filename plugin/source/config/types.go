@@ -224,8 +224,8 @@ type LoadOptions struct {
 	Types []Type
 	// Run runs the program that reads a Terraform state from S3. It may be nil.
 	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
-	// ReadFile reads a file. The default reads Files.
-	ReadFile func(path string) ([]byte, error)
+	// ReadText reads a file, as inputfile.ReadText does. The default reads Files.
+	ReadText func(path string) ([]byte, error)
 	// Exists reports whether a path exists. It is used to recognise paths in included
 	// files that are relative to the including file. The default checks Files.
 	Exists func(path string) bool

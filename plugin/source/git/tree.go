@@ -123,7 +123,10 @@ func (t *Tree) Resolve(path string) (string, error) {
 	return visit(t, "stat", path, func(n *node) (string, error) { return n.path, nil })
 }
 
-// ReadFile returns the content of a file.
+// ReadText returns the content of a text file, as inputfile.ReadText does.
+func (t *Tree) ReadText(path string) ([]byte, error) { return inputfile.ReadTextWith(t.ReadFile, path) }
+
+// ReadFile returns the bytes of a file.
 func (t *Tree) ReadFile(path string) ([]byte, error) {
 	if t == nil {
 		return inputfile.Read(path)

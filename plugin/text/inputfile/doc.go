@@ -3,6 +3,7 @@
 // # Invariants
 //
 //   - No function reads more than its limit, since a pull request can bring any file.
-//   - Reading changes no byte, because a file may be an archive or the data of a Secret. A caller that needs
-//     text calls [Decode].
+//   - [ReadText] and its variants decode a file. [Decode] does the same for bytes from elsewhere, such as
+//     standard input, a URL or an archive.
+//   - [Read], [ReadFS] and [ReadAll] change no byte, because a file may be an archive or the data of a Secret.
 package inputfile

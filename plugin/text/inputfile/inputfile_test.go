@@ -64,3 +64,25 @@ func TestLargeFileIsRefusedByName(t *testing.T) {
 	_, err = Read("missing")
 	require.ErrorIs(t, err, fs.ErrNotExist)
 }
+
+func TestOnlyReadTextDecodes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const saved = "\xff\xfea\x00\r\x00"
+	require.NoError(t, os.WriteFile("file", []byte(saved), 0o600))
+	dir := os.DirFS(".")
+	for name, c := range map[string]struct {
+		read func(string) ([]byte, error)
+		want string
+	}{
+		"Read":       {Read, saved},
+		"ReadFS":     {func(name string) ([]byte, error) { return ReadFS(dir, name) }, saved},
+		"ReadText":   {ReadText, "a\n"},
+		"ReadTextFS": {func(name string) ([]byte, error) { return ReadTextFS(dir, name) }, "a\n"},
+	} {
+		data, err := c.read("file")
+		require.NoError(t, err, name)
+		assert.Equal(t, c.want, string(data), name)
+		_, err = c.read("missing")
+		require.ErrorIs(t, err, fs.ErrNotExist, name)
+	}
+}

@@ -3,11 +3,29 @@ package inputfile
 import (
 	"bytes"
 	"errors"
+	"io/fs"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
+
+// ReadText returns the content of a text file after [Decode].
+func ReadText(path string) ([]byte, error) { return ReadTextWith(Read, path) }
+
+// ReadTextFS is ReadText for a file of a file system.
+func ReadTextFS(files fs.FS, name string) ([]byte, error) {
+	return ReadTextWith(func(name string) ([]byte, error) { return ReadFS(files, name) }, name)
+}
+
+// ReadTextWith is ReadText for a file that another function reads. That function must limit the size.
+func ReadTextWith(read func(path string) ([]byte, error), path string) ([]byte, error) {
+	data, err := read(path)
+	if err != nil {
+		return nil, err
+	}
+	return Decode(data), nil
+}
 
 // Decode returns the content of a file as UTF-8 without a byte order mark. A CR that ends a line alone becomes LF,
 // because a search for "---" or for the end of a comment would miss it. Truncated UTF-16 stays as it is, so that

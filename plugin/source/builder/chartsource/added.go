@@ -27,7 +27,7 @@ func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 		return s, nil
 	}
 	var file struct{ Repositories []addedRepository }
-	data, err := inputfile.Read(f.Registry.HelmRepositories)
+	data, err := inputfile.ReadText(f.Registry.HelmRepositories)
 	if (err != nil && !errors.Is(err, fs.ErrNotExist)) || yamlio.Unmarshal(data, "", &file) != nil { // its error may quote a password
 		return s, fmt.Errorf("can't read Helm's repository list %s", f.Registry.HelmRepositories)
 	}

@@ -71,7 +71,7 @@ func (in *inputs) addFile(path, dir string, public bool) {
 	if err != nil {
 		return // helmfile can't read the file either
 	}
-	text := string(inputfile.Decode(data))
+	text := string(data)
 	if public {
 		in.addPublic(text)
 	} else {
@@ -197,11 +197,11 @@ func matchPaths(dir, pattern string) []string {
 	return paths
 }
 
-// readRegular reads a file, but no pipe or device.
+// readRegular reads a text file, but no pipe or device.
 func readRegular(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
 		return nil, &fs.PathError{Op: "read", Path: path, Err: fs.ErrInvalid}
 	}
-	return inputfile.Read(path)
+	return inputfile.ReadText(path)
 }

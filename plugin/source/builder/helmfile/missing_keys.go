@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // maxMissingKeys limits the warnings about missing keys in one file.
@@ -20,7 +19,7 @@ var missingKey = regexp.MustCompile(`^template: file:(\d+):\d+: executing ".*?" 
 // findMissingKeys returns a mistake for each key that the template reads without a default, and that the
 // variables lack. A template stops at the first one, so it runs again with that key added.
 func findMissingKeys(text []byte, path string, variables map[string]any) (warnings []yamlio.Finding) {
-	strict, err := newTemplate().New("file").Option("missingkey=error").Parse(string(inputfile.Decode(text)))
+	strict, err := newTemplate().New("file").Option("missingkey=error").Parse(string(text))
 	if err != nil {
 		return nil // Parse reports the error
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // Options are the options of Parse.
@@ -41,11 +40,11 @@ func harmlessKeys() []string {
 	}
 }
 
-// Parse reads a helmfile.
+// Parse parses the decoded text of a helmfile.
 func Parse(text []byte, path string, o Options) (*File, error) {
 	f := &File{Path: path, files: o.Files, CreateNamespace: true, Secrets: o.Vars.secrets(), Hidden: o.Vars.hidden}
 	if o.OnlyGotmpl && !strings.HasSuffix(path, ".gotmpl") {
-		text = bytes.ReplaceAll(inputfile.Decode(text), []byte("{{"), []byte(`{{"{{"}}`))
+		text = bytes.ReplaceAll(text, []byte("{{"), []byte(`{{"{{"}}`))
 	}
 	missing := findMissingKeys(text, path, variables(o))
 	t := config.Template{Base: newTemplate(), Variables: variables(o), ReadValue: readInlineValue}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // findSyncHooks returns a mistake for each event of a release's hooks that a deployment with helmfile has, but
@@ -34,7 +33,7 @@ func findLine(path, name, event string) int {
 		return 0
 	}
 	hasBegun := false
-	for i, line := range strings.Split(string(inputfile.Decode(data)), "\n") {
+	for i, line := range strings.Split(string(data), "\n") {
 		hasBegun = hasBegun || (strings.Contains(line, "name") && hasWord(line, name))
 		if hasBegun && hasWord(line, event) {
 			return i + 1

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // Values are the overrides for charts. As in Helm, --set and its variants win over Files.
@@ -35,8 +36,12 @@ type setter struct {
 // File is a file of --values. It may be encrypted.
 type File struct {
 	Path string
+	// Data has the bytes of the file, because records and saved plans store their hash.
 	Data []byte
 }
+
+// Text returns the decoded content of the file.
+func (f File) Text() []byte { return inputfile.Decode(f.Data) }
 
 // Key is one value of --set or one of its variants.
 type Key struct {

@@ -28,11 +28,11 @@ func (e envFile) Check(Source) error {
 
 // Fetch implements Provider. It ignores the source's URI and PreferLabel.
 func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
-	data, err := e.files.ReadFile(e.path)
+	data, err := e.files.ReadText(e.path)
 	if err != nil {
 		return Fields{}, err
 	}
-	data, encrypted, err := Decrypt(ctx, e.run, inputfile.Decode(data), e.path)
+	data, encrypted, err := Decrypt(ctx, e.run, data, e.path)
 	if err != nil {
 		return Fields{}, err
 	}
@@ -57,7 +57,7 @@ var trailingComment = regexp.MustCompile(`(?m)^ *([\w.-]+) *=.* #[^"'\n]*$`)
 // If a key occurs twice, the last value counts. Escapes and multi-line values aren't
 // supported. An error contains the number of the line but not its text.
 func ParseEnvFile(data []byte, path string) (Values, error) {
-	data = inputfile.Decode(data)
+	data = inputfile.Decode(data) // it may be the output of sops
 	if line, err := inputfile.CheckEncoding(data); err != nil {
 		return nil, fmt.Errorf("%s:%d: %w", path, line, err)
 	}

@@ -18,7 +18,7 @@ const opaque = "Opaque"
 // Load reads a GenesisSecret file. Faults in its content are returned as one
 // *yamlio.Error.
 func Load(files *git.Tree, path string, lenient bool) (*Secret, []yamlio.Finding, error) {
-	data, err := files.ReadFile(path)
+	data, err := files.ReadText(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read GenesisSecret: %w", err)
 	}

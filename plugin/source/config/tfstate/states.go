@@ -93,23 +93,26 @@ func (s *States) Secrets() *mask.Secrets {
 }
 
 func (s *States) load(ctx context.Context, from Source) (state map[string]any, err error) {
-	var data []byte
-	switch {
-	case from.Path != "":
-		data, err = s.Files.ReadFile(from.Path)
-	case s.Run == nil:
-		err = errors.New("this command is offline, so it doesn't read S3")
-	default:
-		data, err = s.Run(ctx, "aws", from.arguments()...)
-	}
+	text, err := s.readText(ctx, from)
 	if err != nil {
 		return nil, err
 	}
-	state, err = object.DecodeJSON(inputfile.Decode(data))
+	state, err = object.DecodeJSON(text)
 	if err != nil || state["version"] != int64(4) {
 		return nil, errors.New("wanted the JSON of a state with version 4") // err may quote a value
 	}
 	return state, nil
+}
+
+func (s *States) readText(ctx context.Context, from Source) ([]byte, error) {
+	if from.Path != "" {
+		return s.Files.ReadText(from.Path)
+	}
+	if s.Run == nil {
+		return nil, errors.New("this command is offline, so it doesn't read S3")
+	}
+	output, err := s.Run(ctx, "aws", from.arguments()...)
+	return inputfile.Decode(output), err
 }
 
 // arguments are those of the program aws, which knows every kind of login.
