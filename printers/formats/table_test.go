@@ -103,6 +103,8 @@ func TestStructuredTemplates(t *testing.T) {
 		"template={{.context}}":                            "kind",
 		"go-template-file=" + file("tmpl", "{{.context}}"): "kind",
 		"templatefile=" + file("tmpl2", "{{.server}}"):     "https://127.0.0.1:6443",
+
+		"jsonpath-file=" + file("marked", "\ufeff{.kind}"): "Plan",
 	}
 	for format, want := range tests {
 		require.Equal(t, want, strPrinted(t, format, r), format)

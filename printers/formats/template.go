@@ -33,7 +33,7 @@ func prepareGoTemplate(template string) (Print, error) {
 // fromFile reads the template from the file that the argument names.
 func fromFile(prepare func(string) (Print, error)) func(string) (Print, error) {
 	return func(path string) (Print, error) {
-		data, err := inputfile.Read(path)
+		data, err := inputfile.ReadText(path)
 		if err != nil {
 			return nil, err
 		}

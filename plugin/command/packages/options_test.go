@@ -15,9 +15,11 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // testEnv returns an environment with the given standard input and namespace.
@@ -193,4 +195,16 @@ func TestCommandsHaveHelpAndConsistentFlags(t *testing.T) {
 	}
 	visit(New(env, engine))
 	assert.Len(t, usage, 6)
+}
+
+func TestMaskedInputIsReportedInUTF16(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saved := fixture.UTF16("password: " + mask.Hidden)
+	require.NoError(t, os.WriteFile("settings.yaml", []byte(saved), 0o600))
+	for _, path := range []string{"settings.yaml", "-"} {
+		env, errOut := testEnv(saved, "")
+		_, err := readInput(env, "--settings", path)
+		require.NoError(t, err, path)
+		assert.Contains(t, errOut.String(), path+" has masked values")
+	}
 }

@@ -50,7 +50,7 @@ func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Requ
 	if o.file == "" {
 		return r, nil
 	}
-	data, err := readFile(env, o.file)
+	data, err := readText(env, o.file)
 	if err != nil {
 		return r, fmt.Errorf("--platform: %w", err)
 	}

@@ -67,7 +67,7 @@ func readMapping(env *cli.Env, flag, path string) (map[string]any, error) {
 
 // readInput reads the file of a flag. It warns if the file is masked output of another command.
 func readInput(env *cli.Env, flag, path string) ([]byte, error) {
-	data, err := readFile(env, path)
+	data, err := readText(env, path)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
@@ -77,12 +77,13 @@ func readInput(env *cli.Env, flag, path string) ([]byte, error) {
 	return data, nil
 }
 
-// readFile reads a file, or standard input for "-".
-func readFile(env *cli.Env, path string) ([]byte, error) {
+// readText reads a text file, or standard input for "-".
+func readText(env *cli.Env, path string) ([]byte, error) {
 	if input.IsStream(path) {
-		return env.Host().Streams.Read(path, env.In, inputfile.MaxBytes)
+		data, err := env.Host().Streams.Read(path, env.In, inputfile.MaxBytes)
+		return inputfile.Decode(data), err
 	}
-	return inputfile.Read(path)
+	return inputfile.ReadText(path)
 }
 
 // prepare returns the settings and values of a package and validates the settings.

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/registry/archive"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // TestPushAndPull pushes and pulls an image for each kind of target.
@@ -330,4 +331,15 @@ func TestCancelledPullReportsTheCause(t *testing.T) {
 	_, err := c.Pull(ctx, reference(t, s.host+"/app:v1"))
 	require.ErrorIs(t, err, stopped)
 	assert.EqualError(t, err, "pull "+s.host+"/app:v1: stopped by the user")
+}
+
+func TestCAFileMayHaveAByteOrderMark(t *testing.T) {
+	_, ca := secureServer(t)
+	text, err := os.ReadFile(ca)
+	require.NoError(t, err)
+	for name, saved := range map[string]string{"UTF-8": "\ufeff" + string(text), "UTF-16": fixture.UTF16(string(text))} {
+		require.NoError(t, os.WriteFile(ca, []byte(saved), 0o600))
+		_, err := certificates(ca, nil)
+		require.NoError(t, err, name)
+	}
 }

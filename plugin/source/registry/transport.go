@@ -76,7 +76,7 @@ func certificates(file string, given []byte) (*x509.CertPool, error) {
 		pool = x509.NewCertPool() // the system has no certificates
 	}
 	if file != "" {
-		pem, err := inputfile.Read(file)
+		pem, err := inputfile.ReadText(file)
 		if err != nil {
 			return nil, fmt.Errorf("read CA file: %w", err)
 		}

@@ -48,7 +48,7 @@ func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 		if m.Type == "" {
 			return nil
 		}
-		text, err := inputfile.ReadFS(dir, file)
+		text, err := inputfile.ReadTextFS(dir, file)
 		if m.Type == "helmfile" {
 			m.Path = file
 		}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestFindLeavesOutWhatOthersInclude(t *testing.T) {
@@ -33,6 +35,10 @@ func TestFindLeavesOutWhatOthersInclude(t *testing.T) {
 			"helmfile.yaml.gotmpl":  "helmfiles: [teams/*/helmfile.yaml]\nreleases:\n- chart: ./web\n  name: {{ .Environment.Name }}",
 			"teams/a/helmfile.yaml": "", "web/Chart.yaml": "",
 		}, []Manifest{{"shop", "helmfile", "helmfile.yaml.gotmpl"}}},
+		{"files with a byte order mark", map[string]string{
+			"base/kustomization.yaml": "", "prod/kustomization.yaml": fixture.UTF16("resources: [../base]"),
+			"tls/kustomization.yaml": "\ufeffkind: Component",
+		}, []Manifest{{"prod", "kustomize", "prod"}}},
 		{"directories of other tools", map[string]string{".git/a/Chart.yaml": "", "node_modules/a/Chart.yaml": "", "README.md": ""}, nil},
 	} {
 		dir := fstest.MapFS{}
