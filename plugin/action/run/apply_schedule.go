@@ -15,11 +15,16 @@ import (
 
 // writeFiles writes the objects of files, with the hooks of their charts and their tests in between.
 func writeFiles(ctx context.Context, w *writer, tx *transaction, p *ReleasePlan, inquiries <-chan func(work string)) error {
+	tests := newTester(w, p.compared)
 	g := applyGates{
-		hooks:  chartHooks{writer: w, tx: tx, results: p.files.results},
-		hooked: p.files.releases().ToHook(p.Plan),
-		tests:  newTester(w, p.compared),
-		noWait: w.options.Apply.NoWait,
+		hooks: chartHooks{writer: w, tx: tx, results: p.files.results},
+		tests: tests,
+		options: stageOptions{
+			hooked:     p.files.releases().ToHook(p.Plan),
+			results:    p.files.results,
+			noWait:     w.options.Apply.NoWait,
+			skipsTests: tests.skips,
+		},
 	}
 	s, err := g.newSchedule(p.compared.conn.loaded)
 	if err != nil {
@@ -30,62 +35,53 @@ func writeFiles(ctx context.Context, w *writer, tx *transaction, p *ReleasePlan,
 	return w.writeObjects(ctx, tx, s)
 }
 
-// applyGates arranges the hooks and the tests of an apply.
+// applyGates turns the hooks and the tests of an apply into gates.
 type applyGates struct {
-	hooks  chartHooks
-	hooked []releases.Hooked
-	tests  tester
-	noWait bool
+	hooks   chartHooks
+	tests   tester
+	options stageOptions
 }
 
 func (g applyGates) newSchedule(l *input.Loaded) (schedule, error) {
+	stages := arrangeStages(l, g.options)
 	gates := map[string]apply.Gate{}
-	steps := map[string][]order.Step{}
-	for _, m := range l.SelectedManifests() {
-		hooks := releases.ArrangeHooks(m.Name, g.hooks.results, g.hooked, g.waitsFor(m))
-		if err := g.addManifest(gates, m, hooks); err != nil {
+	for _, s := range stages {
+		if err := g.addStage(gates, s); err != nil {
 			return schedule{}, err
-		}
-		for _, step := range hooks.Steps {
-			gates[step.Gate] = g.hooks.newGate(m.Name, []releases.EventHooks{step.Hooks})
-			steps[m.Name] = append(steps[m.Name], step.Step)
 		}
 	}
 	testGates, err := g.tests.addGates(gates)
 	if err != nil {
 		return schedule{}, err
 	}
-	s := newSchedule(l, gates)
-	for i, stage := range s.stages {
-		s.stages[i].Steps = steps[stage.Manifest]
-	}
-	s.testGates = testGates
-	s.waitAdvice = g.adviseOnWaits(l.SelectedManifests())
-	return s, nil
+	return schedule{
+		stages:     toOrder(stages),
+		gates:      gates,
+		testGates:  testGates,
+		waitAdvice: g.adviseOnWaits(l.SelectedManifests()),
+	}, nil
 }
 
-func (g applyGates) waitsFor(m config.Manifest) bool { return !g.noWait || m.Wait }
-
-// addManifest adds the work around the objects of one manifest.
-func (g applyGates) addManifest(gates map[string]apply.Gate, m config.Manifest, hooks releases.Arrangement) error {
-	tests, err := g.tests.compile(m.Tests)
+// addStage adds the work around the objects of one manifest.
+func (g applyGates) addStage(gates map[string]apply.Gate, s stage) error {
+	tests, err := compileTests(s.tests)
 	if err != nil {
 		return err
 	}
-	if len(hooks.Before) > 0 {
-		gates[order.GateBefore(m.Name)] = g.hooks.newGate(m.Name, hooks.Before)
+	addHooks := func(gate string) { gates[gate] = g.hooks.newGate(s.Manifest, s.hooks[gate]) }
+	if s.Before {
+		addHooks(order.GateBefore(s.Manifest))
 	}
-	afterReady := hooks.After
-	if len(hooks.After) > 0 && !g.waitsFor(m) { // as in Helm, since the Pods may need these hooks
-		afterReady = nil
-		gates[order.GateWritten(m.Name)] = g.hooks.newGate(m.Name, hooks.After)
+	for _, step := range s.Steps {
+		addHooks(step.Gate)
 	}
-	if len(hooks.Steps) > 0 && gates[order.GateWritten(m.Name)] == nil { // a failed step skips it, which fails the manifest
-		gates[order.GateWritten(m.Name)] = g.hooks.newGate(m.Name, nil)
+	if s.Written {
+		addHooks(order.GateWritten(s.Manifest))
 	}
-	if len(afterReady)+len(tests) > 0 {
-		gates[order.GateBehind(m.Name)] = func(ctx context.Context, report func(apply.Event)) error {
-			if err := g.hooks.run(ctx, m.Name, afterReady, report); err != nil {
+	if s.Behind {
+		gate := order.GateBehind(s.Manifest)
+		gates[gate] = func(ctx context.Context, report func(apply.Event)) error {
+			if err := g.hooks.run(ctx, s.Manifest, s.hooks[gate], report); err != nil {
 				return err
 			}
 			return g.tests.run(ctx, tests) // last, since tests are about the final state
@@ -98,9 +94,9 @@ func (g applyGates) addManifest(gates map[string]apply.Gate, m config.Manifest, 
 func (g applyGates) adviseOnWaits(manifests []config.Manifest) map[string]string {
 	advice := map[string]string{}
 	for _, m := range manifests {
-		_, after := releases.HooksAround(m.Name, g.hooked)
+		_, after := releases.HooksAround(m.Name, g.options.hooked)
 		i := slices.IndexFunc(after, func(h releases.EventHooks) bool { return h.Event == helm.PostInstall })
-		if i < 0 || !g.waitsFor(m) {
+		if i < 0 || !g.options.waitsFor(m) {
 			continue
 		}
 		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. "+

@@ -64,7 +64,8 @@ func checkOrder(remarks *plan.Findings, l *input.Loaded, results []builder.Resul
 		return err
 	}
 	remarks.AddCautions(plan.TypeOrder, graph.Warnings)
-	_, err = graph.WithStages(orderStages(l, hooked))
+	stages := arrangeStages(l, stageOptions{hooked: hooked, results: results})
+	_, err = graph.WithStages(toOrder(stages))
 	return err
 }
 

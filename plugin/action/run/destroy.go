@@ -83,7 +83,7 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err := hooks.addToPlan(ctx, compared); err != nil {
 		return err
 	}
-	order.CheckStages(compared.Plan, orderStages(loaded, nil))
+	order.CheckStages(compared.Plan, toOrder(arrangeStages(loaded, stageOptions{})))
 	compared.completePlan()
 	d.charts = hooks.charts
 	d.unrecorded = unrecorded

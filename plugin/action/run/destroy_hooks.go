@@ -237,23 +237,23 @@ func listUnmatchedOverrides(recorded []history.Override, given []override.Item, 
 // scheduleDeletions puts the hooks around the deletion of each manifest's objects. Tests don't run.
 func scheduleDeletions(compared *objectPlan, hooks chartHooks) schedule {
 	gates := map[string]apply.Gate{}
-	namespaces := map[string][]string{}
-	for _, m := range compared.conn.loaded.SelectedManifests() {
-		hooked := compared.set.newReleases(hooks.results).ToDestroy(compared.Plan, m.Name)
-		before, after := releases.HooksAround(m.Name, hooked)
-		if len(before)+len(after) > 0 {
-			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before), preDeleteAdvice)
-			gates[order.GateDeleted(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, after), postDeleteAdvice)
+	stages := toOrder(arrangeStages(compared.conn.loaded, stageOptions{skipsTests: true}))
+	for i := range stages {
+		s := &stages[i]
+		hooked := compared.set.newReleases(hooks.results).ToDestroy(compared.Plan, s.Manifest)
+		before, after := releases.HooksAround(s.Manifest, hooked)
+		s.Deletion = len(before)+len(after) > 0
+		if s.Deletion {
+			gates[order.GateDeletion(s.Manifest)] = suggestNoHooks(hooks.newGate(s.Manifest, before), preDeleteAdvice)
+			gates[order.GateDeleted(s.Manifest)] = suggestNoHooks(hooks.newGate(s.Manifest, after), postDeleteAdvice)
 		}
+		namespaces := sets.New[string]()
 		for _, release := range hooked {
-			namespaces[m.Name] = append(namespaces[m.Name], release.Namespaces(release.RunNamespace)...)
+			namespaces.Insert(release.Namespaces(release.RunNamespace)...)
 		}
+		s.Namespaces = sets.List(namespaces)
 	}
-	s := newSchedule(compared.conn.loaded, gates)
-	for i, stage := range s.stages {
-		s.stages[i].Namespaces = sets.List(sets.New(namespaces[stage.Manifest]...))
-	}
-	return s
+	return schedule{stages: stages, gates: gates}
 }
 
 // The hooks of a release only run while it has objects to delete, so a retry can't repeat a post-delete hook.

@@ -58,7 +58,7 @@ func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) 
 	// Complete the policy and the inputs.
 	settings := f.set.preparePlanner(f.completePolicy(user))
 	settings.HelmNamespaces = f.helmNamespaces
-	settings.Stages = orderStages(f.conn.loaded, nil)
+	settings.Stages = toOrder(arrangeStages(f.conn.loaded, stageOptions{}))
 	settings.CheckGeneratedSecrets = charts.CheckGeneratedSecrets
 	settings.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
 		return f.explainUnprunable(ctx, settings.Claims, ref)
@@ -215,6 +215,7 @@ func (f *builtFiles) planHooks(ctx context.Context, compared *objectPlan) error 
 		return err
 	}
 	charts.UpdateDeletionHooks(compared.Plan)
-	order.CheckStages(compared.Plan, orderStages(f.conn.loaded, charts.ToHook(compared.Plan)))
+	stages := arrangeStages(f.conn.loaded, stageOptions{hooked: charts.ToHook(compared.Plan), results: f.results})
+	order.CheckStages(compared.Plan, toOrder(stages))
 	return nil
 }

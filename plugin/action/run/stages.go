@@ -6,41 +6,70 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
 )
 
-// stages orders the selected manifests of the tazuna.yaml by their dependencies. hooked are
-// those whose hooks run around the objects.
-func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
-	dependencies := l.File.Dependencies()
-	var out []order.Stage
-	for _, m := range l.SelectedManifests() {
-		why := fmt.Sprintf("the order in %s", filepath.Base(m.File))
-		if len(m.DependsOn) > 0 {
-			why = fmt.Sprintf("its dependsOn, %s:%d", filepath.Base(m.File), m.Line)
-		}
-		before, after := releases.HooksAround(m.Name, hooked)
-		out = append(out, order.Stage{
-			Manifest: m.Name,
-			After:    dependencies[m.Name],
-			Why:      why,
-			Before:   len(before) > 0,
-			Behind:   len(after)+len(m.Tests) > 0,
-		})
-	}
-	return out
+// stage is the place of a manifest in a run, with the work at its gates.
+type stage struct {
+	order.Stage
+	// hooks has the hooks by the name of their gate.
+	hooks map[string][]releases.EventHooks
+	// tests run after the hooks at order.GateBehind.
+	tests []config.Test
 }
 
-// newSchedule orders the selected manifests of a tazuna.yaml, with the gates that they have.
-func newSchedule(l *input.Loaded, gates map[string]apply.Gate) schedule {
-	stages := orderStages(l, nil)
-	for i := range stages {
-		s := &stages[i]
-		s.Before = gates[order.GateBefore(s.Manifest)] != nil
-		s.Written = gates[order.GateWritten(s.Manifest)] != nil
-		s.Behind = gates[order.GateBehind(s.Manifest)] != nil
-		s.Deletion = gates[order.GateDeletion(s.Manifest)] != nil
+// stageOptions chooses the work around the objects. The zero value has only the tests of the manifests.
+type stageOptions struct {
+	// hooked has the releases whose hooks run. results has all releases, because one without hooks may be needed.
+	hooked  []releases.Hooked
+	results []builder.Result
+	// noWait lets post hooks start before their objects are ready. It can't cause a cycle, so a plan leaves it out.
+	noWait     bool
+	skipsTests bool
+}
+
+func (o stageOptions) waitsFor(m config.Manifest) bool { return !o.noWait || m.Wait }
+
+// arrangeStages orders the selected manifests of a tazuna.yaml, and places their hooks and tests. check, the plan and
+// the apply all call it, so they find the same cycles.
+func arrangeStages(l *input.Loaded, o stageOptions) []stage {
+	dependencies := l.File.Dependencies()
+	var stages []stage
+	for _, m := range l.SelectedManifests() {
+		s := stage{hooks: map[string][]releases.EventHooks{}}
+		s.Manifest = m.Name
+		s.After = dependencies[m.Name]
+		s.Why = explainOrder(m)
+		if !o.skipsTests {
+			s.tests = m.Tests
+		}
+		needs := newReleaseNeeds(m.Name, o.results)
+		for _, r := range o.hooked {
+			s.placeHooks(r, needs, o.waitsFor(m))
+		}
+		s.Before = len(s.hooks[order.GateBefore(m.Name)]) > 0
+		// A failed step skips GateWritten, which fails the manifest.
+		s.Written = len(s.hooks[order.GateWritten(m.Name)])+len(s.Steps) > 0
+		s.Behind = len(s.hooks[order.GateBehind(m.Name)])+len(s.tests) > 0
+		stages = append(stages, s)
 	}
-	return schedule{stages: stages, gates: gates}
+	return stages
+}
+
+func explainOrder(m config.Manifest) string {
+	if len(m.DependsOn) > 0 {
+		return fmt.Sprintf("its dependsOn, %s:%d", filepath.Base(m.File), m.Line)
+	}
+	return fmt.Sprintf("the order in %s", filepath.Base(m.File))
+}
+
+// toOrder returns the stages without their work.
+func toOrder(stages []stage) []order.Stage {
+	var all []order.Stage
+	for _, s := range stages {
+		all = append(all, s.Stage)
+	}
+	return all
 }

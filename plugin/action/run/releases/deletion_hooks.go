@@ -129,9 +129,9 @@ func (s Set) listDestroyed(current *plan.Plan, manifest string) []builder.Releas
 func belongsToRelease(ref object.Ref, release builder.Release, all []builder.Release) bool {
 	if prune.IsProtected(ref) {
 		others := slices.ContainsFunc(release.Objects, func(own object.Ref) bool { return !prune.IsProtected(own) })
-		return !others && contains(release, ref)
+		return !others && HasObject(release, ref)
 	}
-	return contains(release, ref) || !slices.ContainsFunc(all, func(r builder.Release) bool { return contains(r, ref) })
+	return HasObject(release, ref) || !slices.ContainsFunc(all, func(r builder.Release) bool { return HasObject(r, ref) })
 }
 
 // AnnounceDeletionHooks adds the hooks that destroy would run to the plan.

@@ -107,7 +107,7 @@ func (s Set) writesObjects(current *plan.Plan, r Hooked) bool {
 	return slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
 		return o.Manifest == r.manifest &&
 			o.Op.Writes() &&
-			(contains(r.Release, o.Ref) || (o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs))
+			(HasObject(r.Release, o.Ref) || (o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs))
 	})
 }
 
@@ -173,7 +173,7 @@ func isInstalled(rec *state.Record, release builder.Release) bool {
 		return len(rec.Renderings) == 0
 	}
 	return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
-		return e.ContentHash != "" && contains(release, e.Key.Ref())
+		return e.ContentHash != "" && HasObject(release, e.Key.Ref())
 	})
 }
 
@@ -212,8 +212,8 @@ func (s Set) HookRefs(r builder.Result) []object.Ref {
 func hasNewHook(rec *state.Record, release Hooked) bool {
 	return rec != nil && slices.ContainsFunc(slices.Concat(release.hooksAt(release.before), release.hooksAt(release.after)), func(h helm.Hook) bool {
 		hook := builder.Release{Objects: []object.Ref{hookRef(h, "")}}
-		return !contains(release.Release, hook.Objects[0]) &&
-			slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return contains(hook, e.Key.Ref()) })
+		return !HasObject(release.Release, hook.Objects[0]) &&
+			slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return HasObject(hook, e.Key.Ref()) })
 	})
 }
 
@@ -223,8 +223,8 @@ func isUnfinished(rec *state.Record) bool {
 		slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial, state.ResultInterrupted}, rec.LastRun.Result)
 }
 
-// contains reports whether an object belongs to a release.
-func contains(release builder.Release, ref object.Ref) bool {
+// HasObject reports whether an object belongs to a release.
+func HasObject(release builder.Release, ref object.Ref) bool {
 	return slices.ContainsFunc(release.Objects, func(own object.Ref) bool {
 		return own.Group == ref.Group && own.Kind == ref.Kind && own.Name == ref.Name &&
 			(own.Namespace == "" || ref.Namespace == "" || own.Namespace == ref.Namespace)

@@ -28,7 +28,7 @@ func (s Set) KeepInstallOnly() (records map[string]*state.Record, more rules.Con
 					continue
 				}
 				for _, e := range rec.Entries {
-					stay[e.Key.Ref()] = stay[e.Key.Ref()] || contains(of, e.Key.Ref())
+					stay[e.Key.Ref()] = stay[e.Key.Ref()] || HasObject(of, e.Key.Ref())
 				}
 			}
 		}
@@ -44,7 +44,7 @@ func installOnlyRules(release string, of builder.Release, paths [][]any, objects
 	var out []rules.RebaseRule
 	for _, o := range objects {
 		ref := o.Ref()
-		if !contains(of, ref) {
+		if !HasObject(of, ref) {
 			continue
 		}
 		rule := rules.RebaseRule{

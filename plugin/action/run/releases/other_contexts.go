@@ -19,7 +19,7 @@ func (s Set) FindOtherContexts() (found plan.Obstacles) {
 		}
 		for _, other := range result.OtherContexts {
 			isOnlyInOther := func(e state.Entry) bool {
-				has := func(r builder.Release) bool { return contains(r, e.Key.Ref()) }
+				has := func(r builder.Release) bool { return HasObject(r, e.Key.Ref()) }
 				return has(other) && !slices.ContainsFunc(result.Releases, has)
 			}
 			if slices.ContainsFunc(rec.Entries, isOnlyInOther) {

@@ -53,7 +53,7 @@ func ListChartDefinitions(in planner.Input, releases []builder.Release) []string
 		if !kinds.IsDefinition(ref) || (!mayBeAny && !slices.Contains(in.Record.ChartDefinitions, ref.Name)) {
 			continue
 		}
-		if !slices.ContainsFunc(releases, func(r builder.Release) bool { return contains(r, ref) }) { // it may have moved to the templates
+		if !slices.ContainsFunc(releases, func(r builder.Release) bool { return HasObject(r, ref) }) { // it may have moved to the templates
 			names.Insert(ref.Name)
 		}
 	}

@@ -20,7 +20,7 @@ func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*pl
 		return o.Manifest == manifest &&
 			!o.IsRemovedFromFiles() &&
 			(o.Op == plan.OpNone || o.Op.Writes()) &&
-			contains(hooks, o.Ref)
+			HasObject(hooks, o.Ref)
 	})
 }
 

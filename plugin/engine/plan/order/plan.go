@@ -45,7 +45,7 @@ func Check(p *plan.Plan) {
 
 // CheckStages sets the plan's OrderErr if it can't also keep the order of its manifests.
 func CheckStages(p *plan.Plan, stages []Stage) {
-	ordered := slices.ContainsFunc(stages, func(s Stage) bool { return len(s.After) > 0 || s.Before || s.Behind })
+	ordered := slices.ContainsFunc(stages, func(s Stage) bool { return len(s.After) > 0 || s.Before || s.Written || s.Behind })
 	if p.OrderErr != nil || !ordered || !p.Writes() {
 		return
 	}
