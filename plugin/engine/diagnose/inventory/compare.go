@@ -125,7 +125,8 @@ func (c Comparison) compareBodies(
 	policy.Refresh = true
 	policy.FieldManager = fieldManager(rec)
 	if rec.IsOfHelm {
-		policy.InspectsHelm = true
+		policy.InfersFromOwners = true
+		policy.KeepsDerivedFields = true
 		policy.KeepsHeadless = true
 		policy.IgnoreSchema = true // Helm has applied them
 		c.Masker = c.Masker.With(listLiveWithSecrets(rec, live)...)

@@ -25,10 +25,7 @@ import (
 //   - limitDeletions: there are more deletions than --max-prune allows.
 //   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the
 //     current holder of an exclusive value stays.
-func complete(ctx context.Context, d *draft) error {
-	if d.planner.Helm != nil {
-		return completeForHelm(ctx, d)
-	}
+func (ownProcedure) complete(ctx context.Context, d *draft) error {
 	if err := dryRunCreations(ctx, d); err != nil {
 		return err
 	}

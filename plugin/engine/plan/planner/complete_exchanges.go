@@ -142,7 +142,7 @@ func validateNewService(ctx context.Context, s *subject) error {
 	if s.Ref.GroupKind() != kinds.Service || s.Live != nil {
 		return nil
 	}
-	_, err := dryRunCreate(ctx, s, removeNodePorts(s.Request.Send))
+	_, err := s.planner.procedure().dryRunCreate(ctx, s, removeNodePorts(s.Request.Send))
 	if isInterrupted(err) {
 		return err
 	}

@@ -63,7 +63,7 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 		return nil
 	}
 	s.hasTriedCreation = true
-	result, err := dryRunCreate(ctx, s, s.Request.Send)
+	result, err := s.planner.procedure().dryRunCreate(ctx, s, s.Request.Send)
 	switch {
 	case isInterrupted(err):
 		return err
@@ -83,7 +83,7 @@ func dryRunUnchecked(ctx context.Context, s *subject) error {
 		return nil
 	}
 	s.hasTriedCreation = true
-	_, err := dryRunCreate(ctx, s, s.Request.Send)
+	_, err := s.planner.procedure().dryRunCreate(ctx, s, s.Request.Send)
 	if isInterrupted(err) {
 		return err
 	}

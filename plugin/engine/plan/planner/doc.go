@@ -31,8 +31,8 @@
 //   - The files and the live object repeat a variable or a port, see prepare_repeated.go.
 //   - The run removes fields that people added.
 //
-// With [HelmUpgrade], the same stages predict Helm instead of an apply. They skip the steps that only this tool has,
-// and send Helm's requests as dry runs (helm_upgrade*.go).
+// With [NewHelmPolicy], the same stages predict Helm instead of an apply. Its procedure (procedure.go) skips the steps
+// that only this tool has, and sends Helm's requests as dry runs (helm_upgrade*.go).
 //
 // Invariants:
 //

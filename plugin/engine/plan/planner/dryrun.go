@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -34,7 +33,7 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 	if !c.mayDiffer() {
 		return nil
 	}
-	if c.policy.InspectsHelm {
+	if c.policy.InfersFromOwners {
 		predictWithoutDryRun(s)
 		return nil
 	}
@@ -124,12 +123,8 @@ func dryRunPut(ctx context.Context, s *subject) (map[string]any, error) {
 		cluster.WriteOptions{DryRun: true, Manager: s.planner.Policy.FieldManager}))
 }
 
-// dryRunCreate returns the result of a dry-run creation.
-func dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
+func (ownProcedure) dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
 	p := s.planner
-	if p.Helm != nil && !s.Mapping.SupportsOnlyPut() {
-		return dryRunHelmCreate(ctx, s, object.RefOf(body).Name)
-	}
 	if s.Request.HasRepeats {
 		return p.Cluster.Create(ctx, s.Mapping, body, cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager})
 	}
@@ -147,7 +142,7 @@ const probeName = "tazuna-dry-run-probe"
 
 // dryRunAsNew dry-runs the creation of an existing object under an unused name.
 func dryRunAsNew(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
-	return dryRunCreate(ctx, s, fields.Set(s.Request.Send, fieldpath.MakePathOrDie("metadata", "name"), probeName))
+	return s.planner.procedure().dryRunCreate(ctx, s, fields.Set(s.Request.Send, fieldpath.MakePathOrDie("metadata", "name"), probeName))
 }
 
 func checkDryRunSupport(ctx context.Context, s *subject) error {

@@ -26,7 +26,7 @@ func planEndedJob(s *subject, live *unstructured.Unstructured) bool {
 	end := plan.JudgeRemovedJob(s.entry, applied, live)
 	s.Past.JobEnd = cmp.Or(end, s.entry.JobEnd)
 	switch {
-	case s.planner.Helm != nil: // Helm creates every missing object
+	case s.planner.ForgetsJobRuns:
 	case !isUnchanged || end == "":
 	case s.planner.Restores: // the user has selected it
 	case end == readiness.JobFailed:

@@ -47,6 +47,10 @@ func (c *comparison) newDifference(j judgedFinding) plan.Difference {
 	return d
 }
 
+func (ownProcedure) explainConflict(managers string) string {
+	return "the files have a new value, but " + managers + " set a different one, so the object is refused"
+}
+
 // because returns the reason for a verdict.
 func because(j judgedFinding, c *comparison) string {
 	by := c.decidedBy(j.Path)
@@ -63,11 +67,7 @@ func because(j judgedFinding, c *comparison) string {
 	case plan.VerdictDrift:
 		return "the value was changed in the cluster since the last apply, and an apply restores it"
 	case plan.VerdictConflict:
-		if c.policy.Helm != nil {
-			return listManagers(c.ownership.Others(j.Finding)) + " owns the field with another value, so the server refuses Helm's apply"
-		}
-		return fmt.Sprintf("the files have a new value, but %s set a different one, so the object is refused",
-			listManagers(c.ownership.Others(j.Finding)))
+		return c.policy.procedure().explainConflict(listManagers(c.ownership.Others(j.Finding)))
 	case plan.VerdictRemove:
 		return "the field was removed from the files, and no other manager owns it"
 	case plan.VerdictRelease:

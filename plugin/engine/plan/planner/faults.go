@@ -65,8 +65,8 @@ func newCreateError(s *subject, err error) error {
 		e.Lines = []string{locate(s.Object, nil, quoteServer(s, apierror.Message(err)))}
 	}
 	advice := apierror.Advice(err, s.Request.Send)
-	isReleaseNamespace := s.planner.Helm != nil && s.planner.Helm.Release.Namespace == s.Ref.Namespace
-	if isReleaseNamespace && apierror.IsNamespaceMissing(err) { // Helm can't install a release's namespace from its chart
+	isCreatable := s.Ref.Namespace != "" && s.Ref.Namespace == s.planner.CreatableNamespace
+	if isCreatable && apierror.IsNamespaceMissing(err) {
 		advice = ": check its name, or use --create-namespace"
 	}
 	e.Lines[len(e.Lines)-1] += advice

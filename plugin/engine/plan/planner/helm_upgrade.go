@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// HelmUpgrade has the facts about a release that decide what helm upgrade --install does.
+// HelmUpgrade has the facts about a release that decide what helm upgrade --install does. Its methods are
+// the procedure of Helm.
 type HelmUpgrade struct {
 	Release helm.Key
 	// FieldManager is the name under which the release is written.
@@ -33,54 +34,56 @@ type HelmUpgrade struct {
 // NewHelmPolicy returns the policy that predicts Helm. It takes the choices that Helm has too from user.
 func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
 	return Policy{
-		Helm:           &upgrade,
-		FieldManager:   upgrade.FieldManager,
-		ForceConflicts: user.ForceConflicts,
-		Prune:          true,
-		KeepsHeadless:  true,
-		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
-		Strategies:     func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
-		IgnoreSchema:   !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
-		FindAdded:      true,
-		Excluded:       user.Excluded,
-		Refresh:        user.Refresh,
-		DryRunCreates:  user.DryRunCreates,
-		FailOn:         user.FailOn,
+		otherProcedure:     &upgrade,
+		FieldManager:       upgrade.FieldManager,
+		ForceConflicts:     user.ForceConflicts,
+		Prune:              true,
+		KeepsHeadless:      true,
+		SkipsPolicyTypes:   true,
+		ForgetsJobRuns:     true,
+		NeedsSchemas:       true,
+		CreatableNamespace: upgrade.Release.Namespace, // Helm can't install it from the chart
+		Policy:             deletion.Policy{PruneProtected: true, PruneDependents: true},
+		Strategies:         func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
+		IgnoreSchema:       !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
+		FindAdded:          true,
+		Excluded:           user.Excluded,
+		Refresh:            user.Refresh,
+		DryRunCreates:      user.DryRunCreates,
+		FailOn:             user.FailOn,
 	}
 }
 
-// helmStages replace those of planExisting. Helm has no rules, no takeover and no replacement.
-func helmStages() []step {
+// listStages is short, since Helm has no rules, no takeover and no replacement.
+func (u *HelmUpgrade) listStages() []step {
 	return []step{
-		startComparison, findDeployed, findAdded, compareWithLive, dryRunHelmUpdate, findOverwrittenAdded, decideOp,
-		markUnverified, blockRejected, refuseForHelm,
+		startComparison, u.findDeployed, findAdded, compareWithLive, u.dryRunUpdate, findOverwrittenAdded, decideOp,
+		markUnverified, blockRejected, u.noteFailure,
 	}
 }
 
 // findDeployed makes Helm's revision the last-applied object, and Helm's writes our own.
-func findDeployed(_ context.Context, s *subject) error {
+func (u *HelmUpgrade) findDeployed(_ context.Context, s *subject) error {
 	c := s.comparison
-	upgrade := c.policy.Helm
-	c.ownership.Puts = !upgrade.IsServerSide
+	c.ownership.Puts = !u.IsServerSide
 	c.userMarks = takeover.MarksIn(c.desired, c.live)
 	c.files = c.desired
 	c.basis = plan.BasisHelm
-	if deployed := upgrade.Deployed[s.Ref]; deployed != nil {
+	if deployed := u.Deployed[s.Ref]; deployed != nil {
 		c.applied = object.Copy(compare.NormalizeApplied(deployed))
-		upgrade.Release.AddMarks(c.applied)
+		u.Release.AddMarks(c.applied)
 	}
 	c.last = c.applied
 	return nil
 }
 
-// refuseForHelm notes why Helm fails at an object.
-func refuseForHelm(_ context.Context, s *subject) error {
-	upgrade := s.planner.Helm
-	isDeployed := s.recorded && upgrade.Deployed[s.Ref]["apiVersion"] == s.Desired.Body["apiVersion"]
-	isChecked := !isDeployed && upgrade.Release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/ and hooks
+// noteFailure notes why Helm fails at an object.
+func (u *HelmUpgrade) noteFailure(_ context.Context, s *subject) error {
+	isDeployed := s.recorded && u.Deployed[s.Ref]["apiVersion"] == s.Desired.Body["apiVersion"]
+	isChecked := !isDeployed && u.Release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/ and hooks
 	switch {
-	case isChecked && !upgrade.Release.HasMarked(s.Live):
-		s.SetOp(plan.OpRefuse, "the object doesn't belong to release "+upgrade.Release.Name)
+	case isChecked && !u.Release.HasMarked(s.Live):
+		s.SetOp(plan.OpRefuse, "the object doesn't belong to release "+u.Release.Name)
 		s.DryRun.HelmFailure = plan.ForeignToHelm
 	case s.Op == plan.OpRefuse:
 		s.Reason = "another manager owns a field that Helm changes"
@@ -91,18 +94,18 @@ func refuseForHelm(_ context.Context, s *subject) error {
 	return nil
 }
 
-// completeForHelm replaces complete. Helm has no handovers, and only one guard for its deletions.
-func completeForHelm(ctx context.Context, d *draft) error {
+// complete plans no handovers. Helm has only one guard for its deletions.
+func (u *HelmUpgrade) complete(ctx context.Context, d *draft) error {
 	if err := deferDryRuns(ctx, d); err != nil {
 		return err
 	}
 	d.plan.IsOfHelm = true
 	for _, s := range d.subjects {
-		s.Past.Missing = s.Op == plan.OpCreate && s.recorded && s.Past.JobEnd == "" && !d.planner.Helm.HasLaterRevisions
+		s.Past.Missing = s.Op == plan.OpCreate && s.recorded && s.Past.JobEnd == "" && !u.HasLaterRevisions
 		s.Handover = plan.Handover{}
 	}
 	listManifests(d)
-	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{d.planner.Helm.KeepMarks}}, nil)
+	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{u.KeepMarks}}, nil)
 	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	d.plan.GuardedDeletions = findGuardedDeletions(ctx, d)
 	checkDeletions(ctx, d)

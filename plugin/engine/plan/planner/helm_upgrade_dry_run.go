@@ -17,14 +17,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// dryRunHelmUpdate sends Helm's request for an existing object as a dry run. The body is the rendered one, since a
+// dryRunUpdate sends Helm's request for an existing object as a dry run. The body is the rendered one, since a
 // null or stringData changes what the server does.
-func dryRunHelmUpdate(ctx context.Context, s *subject) error {
+func (u *HelmUpgrade) dryRunUpdate(ctx context.Context, s *subject) error {
 	c := s.comparison
-	if isAsHelmLeftIt(s) {
+	if u.isAsHelmLeftIt(s) {
 		return nil
 	}
-	answer, err := sendHelmUpdate(ctx, s)
+	answer, err := u.sendUpdate(ctx, s)
 	switch {
 	case isInterrupted(err):
 		return err
@@ -37,25 +37,24 @@ func dryRunHelmUpdate(ctx context.Context, s *subject) error {
 }
 
 // isAsHelmLeftIt saves the request for an object that neither the chart nor another manager has changed.
-func isAsHelmLeftIt(s *subject) bool {
+func (u *HelmUpgrade) isAsHelmLeftIt(s *subject) bool {
 	c := s.comparison
-	upgrade := c.policy.Helm
 	isForeign := func(e compare.Owner) bool { return !c.ownership.IsOurs(e.Author) && e.Author.Subresource != "status" }
-	mayBeChanged := c.policy.Refresh || upgrade.HasLaterRevisions || slices.ContainsFunc(c.ownership.Entries, isForeign)
+	mayBeChanged := c.policy.Refresh || u.HasLaterRevisions || slices.ContainsFunc(c.ownership.Entries, isForeign)
 	if mayBeChanged || !s.recorded || c.mayDiffer() {
 		return false
 	}
-	deployed := object.Copy(upgrade.Deployed[s.Ref])
-	upgrade.Release.AddMarks(deployed)
+	deployed := object.Copy(u.Deployed[s.Ref])
+	u.Release.AddMarks(deployed)
 	return object.Equal(deployed, s.Desired.Body)
 }
 
-func sendHelmUpdate(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
+func (u *HelmUpgrade) sendUpdate(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
 	switch {
 	case s.whyDeferred != "":
 		return nil, errDryRunDeferred
-	case !s.planner.Helm.IsServerSide:
-		return sendHelmPatch(ctx, s)
+	case !u.IsServerSide:
+		return u.sendPatch(ctx, s)
 	}
 	options := cluster.ApplyOptions{DryRun: true, Manager: s.planner.FieldManager}
 	answer, err := s.planner.Cluster.Apply(ctx, s.Mapping, s.Desired.Body, options)
@@ -69,8 +68,8 @@ func sendHelmUpdate(ctx context.Context, s *subject) (*unstructured.Unstructured
 	return s.planner.Cluster.Apply(ctx, s.Mapping, s.Desired.Body, options)
 }
 
-func sendHelmPatch(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
-	deployed := s.planner.Helm.Deployed[s.Ref]
+func (u *HelmUpgrade) sendPatch(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
+	deployed := u.Deployed[s.Ref]
 	if deployed == nil {
 		deployed = s.Desired.Body
 	}
@@ -85,12 +84,15 @@ func sendHelmPatch(ctx context.Context, s *subject) (*unstructured.Unstructured,
 	return s.planner.Cluster.Patch(ctx, s.Mapping, s.Ref.Namespace, s.Ref.Name, kind, data, options)
 }
 
-// dryRunHelmCreate sends the rendered object under a name.
-func dryRunHelmCreate(ctx context.Context, s *subject, name string) (*unstructured.Unstructured, error) {
-	p := s.planner
-	body := fields.Set(s.Desired.Body, fieldpath.MakePathOrDie("metadata", "name"), name)
-	if p.Helm.IsServerSide {
-		return p.Cluster.Apply(ctx, s.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.FieldManager})
+// dryRunCreate sends the rendered object under the name of body.
+func (u *HelmUpgrade) dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
+	if s.Mapping.SupportsOnlyPut() { // its server may ignore dryRun
+		return ownProcedure{}.dryRunCreate(ctx, s, body)
 	}
-	return p.Cluster.Create(ctx, s.Mapping, body, cluster.WriteOptions{DryRun: true, Manager: p.FieldManager})
+	p := s.planner
+	rendered := fields.Set(s.Desired.Body, fieldpath.MakePathOrDie("metadata", "name"), object.RefOf(body).Name)
+	if u.IsServerSide {
+		return p.Cluster.Apply(ctx, s.Mapping, rendered, cluster.ApplyOptions{DryRun: true, Manager: p.FieldManager})
+	}
+	return p.Cluster.Create(ctx, s.Mapping, rendered, cluster.WriteOptions{DryRun: true, Manager: p.FieldManager})
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// judgeForHelm turns the verdicts of an apply into those of Helm. Only a changed value counts, and the server
+// reviseVerdicts turns the verdicts of an apply into those of Helm. Only a changed value counts, and the server
 // names the conflicts.
-func judgeForHelm(c *comparison, list []judgedFinding) []judgedFinding {
+func (u *HelmUpgrade) reviseVerdicts(c *comparison, list []judgedFinding) []judgedFinding {
 	if c.result == nil {
 		for i, j := range list {
-			list[i].verdict = guessHelmVerdict(c, j)
+			list[i].verdict = u.guessVerdict(c, j)
 		}
 		return list
 	}
@@ -33,6 +33,10 @@ func judgeForHelm(c *comparison, list []judgedFinding) []judgedFinding {
 		}
 	}
 	return markConflicts(c, list)
+}
+
+func (u *HelmUpgrade) explainConflict(managers string) string {
+	return managers + " owns the field with another value, so the server refuses Helm's apply"
 }
 
 // markConflicts also adds the fields that the server only finds spelled differently.
@@ -55,17 +59,16 @@ func markConflicts(c *comparison, list []judgedFinding) []judgedFinding {
 	return list
 }
 
-// guessHelmVerdict judges a field without the answer of a dry run.
-func guessHelmVerdict(c *comparison, j judgedFinding) plan.FieldVerdict {
-	isServerSide := c.policy.Helm.IsServerSide
+// guessVerdict judges a field without the answer of a dry run.
+func (u *HelmUpgrade) guessVerdict(c *comparison, j judgedFinding) plan.FieldVerdict {
 	switch {
 	case j.verdict == plan.VerdictDrift && isBlank(j.Desired.V) && len(c.ownership.Others(j.Finding)) == 0:
 		return plan.VerdictIneffective
-	case isServerSide && j.verdict == plan.VerdictRelease:
+	case u.IsServerSide && j.verdict == plan.VerdictRelease:
 		return plan.VerdictIneffective
-	case isServerSide && j.verdict == plan.VerdictDrift && len(c.ownership.Others(j.Finding)) > 0:
+	case u.IsServerSide && j.verdict == plan.VerdictDrift && len(c.ownership.Others(j.Finding)) > 0:
 		return plan.VerdictConflict
-	case isServerSide:
+	case u.IsServerSide:
 		return j.verdict
 	case j.verdict == plan.VerdictRelease:
 		return plan.VerdictRemove

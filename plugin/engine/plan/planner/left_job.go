@@ -13,7 +13,7 @@ import (
 // skipRestoredJob leaves a Job alone that has run in the revision which a rollback has restored. It reports whether it does.
 func skipRestoredJob(s *subject) bool {
 	hash := s.entry.RanBefore
-	if hash == "" || s.planner.Restores || s.planner.Helm != nil || !strings.HasPrefix(s.ContentHash, hash) { // a history cuts hashes short
+	if hash == "" || s.planner.Restores || s.planner.ForgetsJobRuns || !strings.HasPrefix(s.ContentHash, hash) { // a history cuts hashes short
 		return false
 	}
 	s.Strategy.Noop = true

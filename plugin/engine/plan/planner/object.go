@@ -92,16 +92,16 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 	return nil
 }
 
-// planExisting runs the stages for an object that exists.
-func planExisting(ctx context.Context, s *subject) error {
-	stages := []step{
+func (ownProcedure) listStages() []step {
+	return []step{
 		prepareDesired, findAdded, compareWithLive, planTakeover, checkNoSchemaNeeded, dryRunUpdate, keepAdmitted,
 		findOverwrittenAdded, removeAdded, decideOp, adjustOp, rerunLeftJob,
 	}
-	if s.planner.Helm != nil {
-		stages = helmStages()
-	}
-	if err := runWithFittingTypes(ctx, s, stages); err != nil {
+}
+
+// planExisting runs the stages for an object that exists.
+func planExisting(ctx context.Context, s *subject) error {
+	if err := runWithFittingTypes(ctx, s, s.planner.procedure().listStages()); err != nil {
 		return err
 	}
 	rememberUnchanged(s)

@@ -96,7 +96,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 		d.plan.Objects = append(d.plan.Objects, s.Object)
 		result.subjects[subjectKey{s.Manifest, s.Ref}] = s
 	}
-	if err := complete(ctx, d); err != nil {
+	if err := d.planner.procedure().complete(ctx, d); err != nil {
 		return nil, err
 	}
 	return result, nil

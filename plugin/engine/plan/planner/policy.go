@@ -119,12 +119,23 @@ type Policy struct {
 	IsPreview func(environment string) bool
 	// Preview is empty unless the inputs are those of a preview.
 	Preview PreviewBounds
-	// InspectsHelm compares objects that Helm still owns. Their managedFields replace the dry-runs.
-	InspectsHelm bool
-	// Helm is nil unless the plan predicts a run of Helm, see NewHelmPolicy.
-	Helm *HelmUpgrade
+	// InfersFromOwners replaces the dry-runs of updates by the managedFields of the live objects, see helm_edits.go.
+	InfersFromOwners bool
+	// KeepsDerivedFields never sends a field that the server has derived from another one.
+	KeepsDerivedFields bool
+	// SkipsPolicyTypes doesn't check whether an update leaves a NetworkPolicy with types that don't fit its rules.
+	SkipsPolicyTypes bool
+	// ForgetsJobRuns plans a Job without regard to its earlier runs. So a Job that its TTL has removed is created again.
+	ForgetsJobRuns bool
+	// NeedsSchemas also reads the schema of an object that the record has with its desired content.
+	NeedsSchemas bool
+	// CreatableNamespace is the namespace that only --create-namespace can create. It may be empty.
+	CreatableNamespace string
 	// OnlyAdopts refuses changes of values.
 	OnlyAdopts bool
+
+	// otherProcedure is nil unless the plan predicts another tool, see NewHelmPolicy.
+	otherProcedure procedure
 }
 
 // Unpruned describes the left-over objects that no guard keeps.

@@ -77,8 +77,8 @@ func runWithFittingTypes(ctx context.Context, s *subject, stages []step) error {
 
 // findFittingTypes returns nil unless the planned update of a NetworkPolicy needs other types.
 func findFittingTypes(s *subject) []any {
-	isUpdate := s.Op == plan.OpUpdate && s.planner.Helm == nil
-	if s.Ref.GroupKind() != kinds.NetworkPolicy || !isUpdate || !compare.HoldsNothing(readPolicyTypes(s.comparison.files)) {
+	isPolicyUpdate := s.Ref.GroupKind() == kinds.NetworkPolicy && s.Op == plan.OpUpdate
+	if !isPolicyUpdate || s.planner.SkipsPolicyTypes || !compare.HoldsNothing(readPolicyTypes(s.comparison.files)) {
 		return nil
 	}
 	after := s.PredictResult()
@@ -133,7 +133,7 @@ func (s *subject) sendDerived(paths []fieldpath.Path, applied, desired any) {
 	isKept := func(p fieldpath.Path) bool {
 		return c.finder.Lookup(c.applied, p).OK && !c.finder.Lookup(c.desired, p).OK && c.hasOtherOwner(p)
 	}
-	if c.policy.InspectsHelm || slices.ContainsFunc(paths, ruled.Covers) || slices.ContainsFunc(paths, isKept) {
+	if c.policy.KeepsDerivedFields || slices.ContainsFunc(paths, ruled.Covers) || slices.ContainsFunc(paths, isKept) {
 		return
 	}
 	var inDesired, inApplied []fields.Edit

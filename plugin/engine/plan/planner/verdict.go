@@ -20,13 +20,13 @@ type judgedFinding struct {
 
 // judgeAll gives every finding a verdict.
 func judgeAll(c *comparison) []judgedFinding {
-	out := judgeValues(c)
-	if c.policy.Helm != nil {
-		return judgeForHelm(c, out)
-	}
-	overruleOwners(c, out)
-	excuseOwnWrites(c, out)
-	return out
+	return c.policy.procedure().reviseVerdicts(c, judgeValues(c))
+}
+
+func (ownProcedure) reviseVerdicts(c *comparison, list []judgedFinding) []judgedFinding {
+	overruleOwners(c, list)
+	excuseOwnWrites(c, list)
+	return list
 }
 
 // judgeValues judges the findings by their values and owners. A dry-run overrides the local
