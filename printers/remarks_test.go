@@ -16,13 +16,13 @@ func TestRemarksAreGroupedAndPrintedOnce(t *testing.T) {
 		ref := object.Ref{Kind: "Namespace", Name: name}
 		remarks.Add(plan.Note(plan.TypeDeletion, "%s is kept", ref).About(ref))
 	}
-	remarks.Add(plan.Warning(plan.TypeHelmValues, "values are missing"))
-	remarks.Add(plan.Warning(plan.TypeDroppedOverride, "an image is missing"))
+	remarks.Add(plan.Warning(failon.TypeHelmValues, "values are missing"))
+	remarks.Add(plan.Warning(failon.TypeDroppedOverride, "an image is missing"))
 	assert.Equal(t, []string{
 		"Warning: values are missing",
 		"note: an image is missing (accepted)",
 		"note: each of Namespace a, Namespace b, Namespace c and 2 more is kept (--explain lists them)",
-	}, RemarkLines(remarks.Accept(failon.Except(plan.TypeDroppedOverride)), false))
+	}, RemarkLines(remarks.Accept(failon.Except(failon.TypeDroppedOverride)), false))
 	assert.Len(t, RemarkLines(remarks, true), 7)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
@@ -202,7 +203,7 @@ func TestRestartAppearsOnceInItsStrongestForm(t *testing.T) {
 	addEffects := func(describe func(f *plan.Finding)) {
 		r.Effects = nil
 		for _, o := range r.Objects {
-			f := plan.Finding{Type: plan.RestartEffect, Severity: plan.SeverityInfo, Object: plan.EffectObject{Group: "apps", Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}}
+			f := plan.Finding{Type: failon.RestartEffect, Severity: plan.SeverityInfo, Object: plan.EffectObject{Group: "apps", Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}}
 			f.Message = f.Object.String() + " stops its only Pod"
 			describe(&f)
 			r.Effects = append(r.Effects, f)

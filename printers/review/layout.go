@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -59,7 +60,7 @@ func newLayout(r *report.Plan, o printers.Options) layout {
 	}
 	for _, e := range l.effects {
 		_, isPlain := l.restarts[object.Ref(e.Object)]
-		if e.Type == plan.RestartEffect && e.Severity != plan.SeverityNotChecked && !isPlain {
+		if e.Type == failon.RestartEffect && e.Severity != plan.SeverityNotChecked && !isPlain {
 			l.hasRestartEffect[object.Ref(e.Object)] = true
 		}
 	}

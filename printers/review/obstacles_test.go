@@ -28,8 +28,8 @@ func TestDocumentsSayWhetherFailOnRefusesThePlan(t *testing.T) {
 		}
 		assert.NotContains(t, show(failon.None), "--fail-on")
 		assert.NotContains(t, show(failon.Warning), "--fail-on")
-		assert.Contains(t, show(plan.RestartEffect), "--fail-on will refuse this plan.")
-		assert.Contains(t, show(plan.RestartEffect), "Deployment shop/&lt;img&gt; restarts (restart)")
+		assert.Contains(t, show(failon.RestartEffect), "--fail-on will refuse this plan.")
+		assert.Contains(t, show(failon.RestartEffect), "Deployment shop/&lt;img&gt; restarts (restart)")
 	}
 }
 

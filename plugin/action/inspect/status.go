@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/warnings"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
@@ -173,7 +174,7 @@ func (r *Set) judgeRecord(
 		}
 		o := &m.Objects[i]
 		if v.IsUnseenJob {
-			o.Warnings = []facts.Warning{{Type: "job", Message: v.Reason + "; " + plan.UnseenJobAdvice, Next: plan.UnseenJobAdvice}}
+			o.Warnings = []facts.Warning{{Type: warnings.TypeJob, Message: v.Reason + "; " + plan.UnseenJobAdvice, Next: plan.UnseenJobAdvice}}
 		}
 		if r.pod != nil {
 			o.Note = "a Pod of " + r.pod.owner.Brief()

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -181,7 +182,7 @@ func (a amendment) describeFailure(err error) plan.Finding {
 	case dropOverrides:
 		return plan.Note(plan.TypeHistory,
 			"manifest %s: the record keeps the overrides of the last run, so the next change may get the warning %s: %v",
-			name, plan.TypeDroppedOverride, err).In(name)
+			name, failon.TypeDroppedOverride, err).In(name)
 	case hidePasswords:
 		return plan.Note(plan.TypeSecret, "manifest %s: its record or history may still have passwords in plain text: %v", name, err).In(name)
 	default:

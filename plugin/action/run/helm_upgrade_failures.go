@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -46,7 +47,7 @@ func (h *helmPrediction) addFailures(ctx context.Context, compared *objectPlan) 
 
 // newUncheckedFailure reports a question that a read couldn't answer.
 func newUncheckedFailure(question string, readErr error) plan.Finding {
-	f := plan.NotChecked(plan.TypeHelmFailure, "not checked: %s: %v", question, readErr)
+	f := plan.NotChecked(failon.TypeHelmFailure, "not checked: %s: %v", question, readErr)
 	f.HasFailed = cluster.IsFailedRead(readErr)
 	return f
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -70,14 +71,14 @@ func mayHaveRollback(rec *state.Record) bool {
 func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History, hasher mask.Hasher) (f plan.Finding, isUndone bool) {
 	timeline := rollback.Timeline(past.ListStarted())
 	if undone, ok := timeline.FindRolledBack(digestFiles(p, m.Name)); ok && followsRollback(m.Record) {
-		return plan.Warning(plan.TypeUndoneRollback,
+		return plan.Warning(failon.TypeUndoneRollback,
 			"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
 			m.Name, undone.Number, timeline.Current().RollbackTo), true
 	}
 	removed := images.FindRolledBack(past)
 	objects := p.ListObjects(m.Name)
 	if workloads, number := rollback.FindRedeployed(past, objects, hasher); len(workloads) > 0 {
-		return plan.Warning(plan.TypeUndoneRollback,
+		return plan.Warning(failon.TypeUndoneRollback,
 			"manifest %s: %s would again run as in revision %d, which was rolled back to revision %d. Revert that release, or deploy its fix",
 			m.Name, wording.List(workloads, maxRestoredImages), number, removed.RollbackTo), true
 	}
@@ -85,7 +86,7 @@ func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History
 	if len(restored) == 0 {
 		return plan.Finding{}, false
 	}
-	return plan.Caution(plan.TypeUndoneRollback,
+	return plan.Caution(failon.TypeUndoneRollback,
 		"manifest %s: the run deploys %s again, which the rollback to revision %d has removed. Revert that release, or deploy a new image",
 		m.Name, wording.List(restored, maxRestoredImages), removed.RollbackTo), true
 }
@@ -93,7 +94,7 @@ func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History
 // describeUnreadRollback reports a history that can't be read. Only the run after a rollback is sure to need it, so
 // a later run needs no permission for the history.
 func describeUnreadRollback(m plan.Manifest, readErr error) plan.Finding {
-	f := plan.NotChecked(plan.TypeUndoneRollback,
+	f := plan.NotChecked(failon.TypeUndoneRollback,
 		"manifest %s: not checked: whether the files undo the last rollback: %v", m.Name, readErr)
 	if followsRollback(m.Record) {
 		f.HasFailed = cluster.IsFailedRead(readErr)

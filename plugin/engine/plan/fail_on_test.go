@@ -22,7 +22,7 @@ func newEffect(effectType string, severity Severity, message string) Finding {
 
 func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
 	data := newEffect("data", SeverityWarning, "lost")
-	restart := newEffect(RestartEffect, SeverityWarning, "stops")
+	restart := newEffect(failon.RestartEffect, SeverityWarning, "stops")
 
 	accepted := Findings{data, restart}.Accept(parseFailOn(t, "warning,-data"))
 
@@ -34,7 +34,7 @@ func TestFlagAcceptsOneTypeOfEffect(t *testing.T) {
 
 func TestFailOnKnowsTheTypesOfRemarks(t *testing.T) {
 	assert.ElementsMatch(t, failon.ListNames(failon.ClassWarning, failon.ClassNote), []string{
-		TypeActiveFlux, TypeActiveArgo, TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject, TypeHelmFailure, TypeUnfinishedJob,
-		TypeGeneratedValue, TypeOlderCommit, failon.HiddenTag,
+		failon.TypeActiveFlux, failon.TypeActiveArgo, failon.TypeUndoneRollback, failon.TypeDroppedOverride, failon.TypeHelmValues, failon.TypeInstallHook, failon.TypeLostObject, failon.TypeHelmFailure, failon.TypeUnfinishedJob,
+		failon.TypeGeneratedValue, failon.TypeOlderCommit, failon.HiddenTag,
 	})
 }

@@ -119,7 +119,7 @@ func Detail(findingType, format string, args ...any) Finding {
 func NewInputFinding(w object.Warning) Finding {
 	f := Caution(TypeInput, "%s", w)
 	if w.LosesContent {
-		f = Warning(TypeLostObject, "%s", w)
+		f = Warning(failon.TypeLostObject, "%s", w)
 	}
 	if w.IsDetail {
 		f.Severity = SeverityDetail

@@ -1,35 +1,6 @@
 package plan
 
-// RestartEffect is the type of the effects that restart or stop Pods. Package failon lists all types of effects.
-const RestartEffect = "restart"
-
-// SecondWriterEffect is the type of the effects that let two Pods write to one PVC.
-const SecondWriterEffect = "second-writer"
-
-// The types whose effects are never warnings.
-const (
-	StaleConfigEffect = "stale-config"
-	NewObjectEffect   = "new-object"
-)
-
-// The types of the remarks that are warnings. Each has a row in package failon.
-const (
-	TypeActiveArgo      = "active-argo"
-	TypeActiveFlux      = "active-flux"
-	TypeUndoneRollback  = "undone-rollback"
-	TypeUnfinishedJob   = "unfinished-job"
-	TypeDroppedOverride = "dropped-override"
-	TypeGeneratedValue  = "generated-value"
-	TypeHelmValues      = "helm-values"
-	TypeInstallHook     = "install-hook"
-	TypeLostObject      = "lost-object"
-	TypeHelmFailure     = "helm-failure"
-)
-
-// TypeOlderCommit is the type of the only note that stops a run by default.
-const TypeOlderCommit = "older-commit"
-
-// The types of the remarks that stop no run.
+// The types of the remarks that stop no run. Package failon has the other types, and those of effects.
 const (
 	TypeApplication     = "application"
 	TypeComparison      = "comparison"

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
@@ -31,7 +32,7 @@ func CanRestart(ref object.Ref, body map[string]any) bool {
 	return SupportsRestarts(ref) &&
 		FollowsTemplate(body) &&
 		len(kinds.ListWrittenClaims(ref, body)) == 0 &&
-		!slices.Contains(ListAccepted(body), StaleConfigEffect)
+		!slices.Contains(ListAccepted(body), failon.StaleConfigEffect)
 }
 
 // SpellRestart returns the commands that restart a workload, or "" for a kind without rollouts. pod is one of its Pods.

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -33,7 +34,7 @@ func (o *Object) ListOverlappedClaims() (claims []object.Ref) {
 // "". It is for the runs that can't stop on the warning. read returns a PVC, or nil.
 func (o *Object) FindContestedClaim(read func(object.Ref) map[string]any) string {
 	accepted := slices.Concat(ListAccepted(o.Live), ListAccepted(o.Desired.Body))
-	if o.Op != OpUpdate || !o.RestartsPods() || slices.Contains(accepted, SecondWriterEffect) {
+	if o.Op != OpUpdate || !o.RestartsPods() || slices.Contains(accepted, failon.SecondWriterEffect) {
 		return ""
 	}
 	for _, claim := range o.ListOverlappedClaims() {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -55,7 +56,7 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, st *stage) error {
 			}
 		}
 		if len(keys) > 0 {
-			st.plan.Findings.Add(plan.Warning(plan.TypeGeneratedValue,
+			st.plan.Findings.Add(plan.Warning(failon.TypeGeneratedValue,
 				"%s: %s replaces %s by a new value, but %s may need the old one for its data in PVC %s. Keep the live value: %s",
 				o.Ref.Brief(), author, wording.List(keys, maxNamedObjects), reader.Brief(), claim, manual.PackagePasswords).About(o.Ref))
 		}

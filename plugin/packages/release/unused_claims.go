@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -65,5 +66,5 @@ func (u *upgrade) warnAboutUnused(claim string) plan.Finding {
 	if u.keeper.kept.Has(claim) {
 		message += ", but Deckhouse would delete it"
 	}
-	return plan.Finding{Type: "data", Object: subject, Severity: plan.SeverityWarning, Message: message, IsEffect: true}
+	return plan.Finding{Type: failon.DataEffect, Object: subject, Severity: plan.SeverityWarning, Message: message, IsEffect: true}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -59,9 +60,9 @@ func (f Failure) describe(objects []object.Ref, controller helm.Controller) plan
 		}
 	}
 	if f.Unless != "" {
-		return plan.Caution(plan.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Unless, text)
+		return plan.Caution(failon.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Unless, text)
 	}
-	return plan.Warning(plan.TypeHelmFailure, "Helm fails%s: %s", place, text)
+	return plan.Warning(failon.TypeHelmFailure, "Helm fails%s: %s", place, text)
 }
 
 func listBriefly(objects []object.Ref) (names []string) {

@@ -2,6 +2,7 @@ package helmcheck
 
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -44,5 +45,5 @@ func NoteUnverified(objects []*plan.Object) plan.Findings {
 		return nil
 	}
 	names := wording.List(listBriefly(refs), maxNames)
-	return plan.Findings{plan.NotChecked(plan.TypeHelmFailure, "not checked: whether Helm fails at an immutable field of %s", names).About(refs...)}
+	return plan.Findings{plan.NotChecked(failon.TypeHelmFailure, "not checked: whether Helm fails at an immutable field of %s", names).About(refs...)}
 }

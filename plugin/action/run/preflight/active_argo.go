@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -30,7 +31,7 @@ func CheckArgo(ctx context.Context, client *cluster.Client, commands shell.Build
 	applications, err := listArgoApplications(ctx, client)
 	if err != nil {
 		manifest := taken[0].Manifest
-		f := plan.NotChecked(plan.TypeActiveArgo, "manifest %s: not checked: whether Argo CD still syncs its objects: %v", manifest, err)
+		f := plan.NotChecked(failon.TypeActiveArgo, "manifest %s: not checked: whether Argo CD still syncs its objects: %v", manifest, err)
 		f.HasFailed = adopts && cluster.IsFailedRead(err)
 		return plan.Findings{f.In(manifest)}
 	}
@@ -44,7 +45,7 @@ func CheckArgo(ctx context.Context, client *cluster.Client, commands shell.Build
 			describe = plan.Warning
 		}
 		stop := commands.Kubectl("annotate", "applications.argoproj.io", application.GetName(), "-n", application.GetNamespace(), kinds.ArgoSkipAnnotation+"=true")
-		found.Add(describe(plan.TypeActiveArgo, "manifest %s: Application %s/%s still syncs its objects, and will undo the takeover. Before you apply, stop it: %s",
+		found.Add(describe(failon.TypeActiveArgo, "manifest %s: Application %s/%s still syncs its objects, and will undo the takeover. Before you apply, stop it: %s",
 			synced[0].Manifest, application.GetNamespace(), application.GetName(), stop).In(synced[0].Manifest))
 	}
 	return found

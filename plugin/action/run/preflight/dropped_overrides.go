@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -46,10 +47,10 @@ func (o Overrides) HasMissing() bool {
 func (o Overrides) WarnAboutDropped() (findings plan.Findings) {
 	dropped := o.findDropped()
 	if len(dropped.names) > 0 {
-		findings.Add(plan.Warning(plan.TypeDroppedOverride, "manifest %s: %s", o.Manifest, dropped).In(o.Manifest))
+		findings.Add(plan.Warning(failon.TypeDroppedOverride, "manifest %s: %s", o.Manifest, dropped).In(o.Manifest))
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.RevertedKeys)) {
-		findings.Add(plan.Caution(plan.TypeDroppedOverride,
+		findings.Add(plan.Caution(failon.TypeDroppedOverride,
 			"manifest %s: the last run had %s, and this run doesn't. The remaining values files change %s",
 			o.Manifest, name, wording.List(o.RevertedKeys[name], maxNames)).In(o.Manifest))
 	}

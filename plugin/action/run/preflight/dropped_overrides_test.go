@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -28,7 +29,7 @@ func TestOnlyOverridesWithAnEffectAreWarnings(t *testing.T) {
 	} {
 		c.now.LastRun.Overrides = []string{c.last}
 		findings := c.now.WarnAboutDropped()
-		assert.Equal(t, c.warnings, findings.Count(plan.TypeDroppedOverride), name)
+		assert.Equal(t, c.warnings, findings.Count(failon.TypeDroppedOverride), name)
 		assert.Equal(t, c.doubts, findings.Count(plan.TypeComparison), name)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -35,7 +36,7 @@ func ListReplaced(p *plan.Plan) (all []Deployed) {
 func WarnAboutOlderCommit(replaced []Deployed, heads OlderHeads) (findings plan.Findings) {
 	for _, d := range replaced {
 		if head, isOlder := heads[d.Commit]; isOlder {
-			findings.Add(plan.Caution(plan.TypeOlderCommit, "%s. Applying the files undoes the newer changes", d.describe(head)).In(d.Manifest))
+			findings.Add(plan.Caution(failon.TypeOlderCommit, "%s. Applying the files undoes the newer changes", d.describe(head)).In(d.Manifest))
 		}
 	}
 	return findings

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -71,5 +72,5 @@ func describeUnfound(r Hooked, workload object.Ref, searchErr error) plan.Findin
 		return plan.Note(plan.TypeHelmRelease, "%s", text)
 	}
 	hooks := wording.List(r.describeHooks("%s hook %s"), maxNamedHooks)
-	return plan.Warning(plan.TypeInstallHook, "%s. So apply counts as an installation, and runs the %s again", text, hooks)
+	return plan.Warning(failon.TypeInstallHook, "%s. So apply counts as an installation, and runs the %s again", text, hooks)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
@@ -84,12 +85,12 @@ func (o fluxOwner) describe(commands shell.Builder, isActive bool, readErr error
 	suspend := commands.Flux("suspend", "helmrelease", o.Name, "-n", cmp.Or(o.Namespace, "NAMESPACE"))
 	switch {
 	case o.isTakenOver && cluster.IsFailedRead(readErr) && o.Namespace != "":
-		f := plan.NotChecked(plan.TypeActiveFlux, "manifest %s: not checked: whether %s would undo the takeover: %v",
+		f := plan.NotChecked(failon.TypeActiveFlux, "manifest %s: not checked: whether %s would undo the takeover: %v",
 			o.manifest, o.Controller, readErr).In(o.manifest)
 		f.HasFailed = true
 		return plan.Findings{f}
 	case isActive && o.isTakenOver:
-		return plan.Findings{plan.Warning(plan.TypeActiveFlux,
+		return plan.Findings{plan.Warning(failon.TypeActiveFlux,
 			"manifest %s: %s is active, and will undo the takeover. Before you apply, suspend Flux: %s",
 			o.manifest, o.Controller, suspend).In(o.manifest)}
 	case plan.IsUnserved(readErr):

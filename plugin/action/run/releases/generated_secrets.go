@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
@@ -89,12 +90,12 @@ func (w SecretWrite) describeGenerated(release string, keys []string) plan.Findi
 	if !slices.ContainsFunc(keys, func(key string) bool { return !object.HasPrivateKey(w.readDesired(key)) }) {
 		content = "a new private key"
 	}
-	return plan.Warning(plan.TypeGeneratedValue, "%s: release %s replaces %s by %s in every run. %s",
+	return plan.Warning(failon.TypeGeneratedValue, "%s: release %s replaces %s by %s in every run. %s",
 		w.Ref.Brief(), release, wording.List(keys, maxNamedKeys), content, advice).In(w.Manifest).About(w.Ref)
 }
 
 func (w SecretWrite) describeUnchecked(cause error) plan.Finding {
-	return plan.NotChecked(plan.TypeGeneratedValue, "not checked: whether %s gets new random text in every run: %v",
+	return plan.NotChecked(failon.TypeGeneratedValue, "not checked: whether %s gets new random text in every run: %v",
 		w.Ref.Brief(), cause).In(w.Manifest).About(w.Ref)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -108,7 +109,7 @@ func (s takeoverPlanner) planTakeover(
 		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
 			"%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
 			found, err).In(manifest))
-		unknown := plan.NotChecked(plan.TypeHelmValues,
+		unknown := plan.NotChecked(failon.TypeHelmValues,
 			"manifest %s: not checked: whether this run has the values of Helm's release %s", manifest, key.Name)
 		s.Remarks.Add(unknown.In(manifest))
 		return &Takeover{

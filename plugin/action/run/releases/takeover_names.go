@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -29,14 +30,14 @@ func (s Set) reportUnknownReleases(ctx context.Context, manifest string) {
 		text := fmt.Sprintf("manifest %s: found no Helm release %s in namespace %s", manifest, key.Name, key.Namespace)
 		names, err := s.findReleasesOfChart(ctx, key.Namespace, r.Chart.Name)
 		if len(names) > 0 {
-			s.Remarks.Add(plan.Warning(plan.TypeInstallHook, "%s, but %s of the same chart. So apply installs a second copy. "+
+			s.Remarks.Add(plan.Warning(failon.TypeInstallHook, "%s, but %s of the same chart. So apply installs a second copy. "+
 				"To take a release over, use its name as that of the manifest, or as helm.release",
 				text, wording.List(names, maxNamedReleases)).In(manifest))
 			continue
 		}
 		s.Remarks.Add(plan.Note(plan.TypeHelmRelease, "%s. To take one over, check the release's name and namespace", text).In(manifest))
 		if err != nil {
-			unknown := plan.NotChecked(plan.TypeInstallHook,
+			unknown := plan.NotChecked(failon.TypeInstallHook,
 				"manifest %s: not checked: whether Helm has installed the chart under another name: %v", manifest, err)
 			unknown.HasFailed = errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err)
 			unknown.IsOptional = !unknown.HasFailed

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
@@ -34,7 +35,7 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 			// With a revision, Helm reads its Secret by name. That still works after the takeover.
 			command := s.Commands.Helm("get", "values", key.Name,
 				"-n", s.StorageNamespaces.Locate(key).Namespace, "--revision", strconv.Itoa(stored.Revision), "-o", "yaml")
-			s.Remarks.Add(plan.Warning(plan.TypeHelmValues,
+			s.Remarks.Add(plan.Warning(failon.TypeHelmValues,
 				"manifest %s: Helm's release %s has values that this run lacks: %s. To keep them, add the output of: %s",
 				manifest, key.Name, wording.List(missing, maxNamedValues), command).In(manifest))
 		}
@@ -53,7 +54,7 @@ func (s Set) compareAdoptedValues(ctx context.Context, manifest string) {
 		}
 		stored, err := storage.ReadUnlisted(ctx, s.Client, s.StorageNamespaces.Locate(key))
 		if err != nil {
-			unknown := plan.NotChecked(plan.TypeHelmValues,
+			unknown := plan.NotChecked(failon.TypeHelmValues,
 				"manifest %s: not checked: whether this run has the values of Helm's release %s: %v", manifest, key.Name, err)
 			unknown.HasFailed = errors.Is(err, storage.ErrUnavailable)
 			s.Remarks.Add(unknown.In(manifest))

@@ -44,7 +44,7 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 		default:
 			continue
 		}
-		return []finding{{kind: "autoscaler", text: text, remedy: remedy}}
+		return []finding{{kind: TypeAutoscaler, text: text, remedy: remedy}}
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ func checkCertificate(secret map[string]any, now time.Time) []finding {
 	}
 	end := certificate.NotAfter.UTC().Format("2006-01-02 at 15:04 MST")
 	text := fmt.Sprintf("the certificate in Secret %s %s on %s", ref.Name, verb, end)
-	return []finding{{kind: "link", text: text, remedy: remedy}}
+	return []finding{{kind: TypeLink, text: text, remedy: remedy}}
 }
 
 // checkHosts reports the hosts of an Ingress that name a Secret, and that its certificate doesn't cover.
@@ -74,7 +74,7 @@ func checkHosts(ingress, secret map[string]any) []finding {
 		return nil
 	}
 	return []finding{{
-		kind:   "link",
+		kind:   TypeLink,
 		text:   "the certificate in Secret " + name + " doesn't cover " + wording.List(uncovered, maxHosts),
 		remedy: cause.Remedy{Advice: "get a certificate for these hosts, or correct them in spec.tls"},
 	}}

@@ -43,7 +43,7 @@ func (s *search) checkClaims(ctx context.Context, ref object.Ref, live *unstruct
 		}
 		reported.Insert(d.claim.GetName())
 		found = append(found, finding{
-			kind:   "link",
+			kind:   TypeLink,
 			text:   "PVC " + d.claim.GetName() + " is being deleted, and only lasts while its Pods run",
 			time:   d.claim.GetDeletionTimestamp().Time,
 			remedy: cause.SuggestClaimRemedy(d.claim),

@@ -39,7 +39,7 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 	case !slices.ContainsFunc(selected, isExplained):
 		pod := selected[0].Unstructured
 		return []finding{{
-			kind:    "link",
+			kind:    TypeLink,
 			text:    "it has no ready Pod: Pod " + pod.GetName(),
 			remedy:  cause.Remedy{Advice: "check that Pod", Command: cause.SpellDescribe(pod)},
 			explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, pod, "") },
@@ -82,7 +82,7 @@ func (s *search) checkSelector(
 		Advice:  "compare its selector with the labels of the Pods",
 		Command: []string{"get", "pods", "--show-labels", "-n", ref.Namespace},
 	}
-	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), remedy: remedy}
+	found := finding{kind: TypeLink, text: "it selects no Pod: none has " + selector.String(), remedy: remedy}
 	for _, kind := range kinds.ListLastingWorkloads() {
 		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)
 		s.noteUnread(kind.Kind, err)

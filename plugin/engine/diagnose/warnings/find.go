@@ -25,7 +25,7 @@ import (
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link, replicas, autoscaler, owned or stale-config.
+	// Type is one of those in types.go.
 	Type    string
 	Message string
 	// Time is when the trouble was last seen to begin. It may be zero.

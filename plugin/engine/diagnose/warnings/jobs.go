@@ -87,7 +87,7 @@ func isFollowedBySuccess(cron, job *unstructured.Unstructured, jobs []*unstructu
 
 func reportJob(job *unstructured.Unstructured, state string) []finding {
 	return []finding{{
-		kind:    "job",
+		kind:    TypeJob,
 		text:    "Job " + job.GetName() + " " + state,
 		time:    job.GetCreationTimestamp().Time,
 		remedy:  cause.Remedy{Advice: "read its events", Command: cause.SpellDescribe(job)},
@@ -145,7 +145,7 @@ func (s *search) findSkippedRun(
 			return reportJob(jobs[0], "still runs, so the next one can't start")
 		case slices.Contains(failureReasons, e.Reason):
 			remedy := cause.Remedy{Advice: "read its events", Command: cause.SpellDescribe(cron)}
-			return []finding{{kind: "job", text: "its Job can't start: " + e.Message, time: e.Last, remedy: remedy}}
+			return []finding{{kind: TypeJob, text: "its Job can't start: " + e.Message, time: e.Last, remedy: remedy}}
 		}
 	}
 	return nil
@@ -160,7 +160,7 @@ func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Un
 		return nil
 	}
 	remedy := cause.Remedy{Advice: "keep failed Jobs for longer, and read its events", Command: cause.SpellDescribe(cron)}
-	return []finding{{kind: "job", text: "its last Job was deleted without a success", time: scheduled, remedy: remedy}}
+	return []finding{{kind: TypeJob, text: "its last Job was deleted without a success", time: scheduled, remedy: remedy}}
 }
 
 // deletesJobsAtOnce reports a time to live of 0. The controller may then miss a success.

@@ -84,7 +84,7 @@ func reportLack(l links.Link, target map[string]any) finding {
 	if l.IsOfPod() {
 		effect = "its next Pod can't start"
 	}
-	return finding{kind: "link", text: effect + ": " + l.DescribeLack(target), remedy: cause.SuggestLinkRemedy(l, target)}
+	return finding{kind: TypeLink, text: effect + ": " + l.DescribeLack(target), remedy: cause.SuggestLinkRemedy(l, target)}
 }
 
 // checkBackend checks the endpoints of a linked Service. It skips a Service that gets its own warnings.

@@ -22,7 +22,7 @@ func (s *search) checkOwned(ctx context.Context, _ object.Ref, live *unstructure
 	for _, t := range found.Troubles {
 		if t.IsSerious(s.Now) && !s.isReportedElsewhere(live, t) {
 			explain := func(ctx context.Context, f cause.Finder) cause.Cause { return f.ExplainOwned(ctx, t) }
-			return []finding{{kind: "owned", text: "an object that it owns isn't ready", time: t.Since, explain: explain, usesHeadline: true}}
+			return []finding{{kind: TypeOwned, text: "an object that it owns isn't ready", time: t.Since, explain: explain, usesHeadline: true}}
 		}
 	}
 	return nil

@@ -45,7 +45,7 @@ func findUndeclaredPort(ports []links.Link, selected []view.Pod) []finding {
 		if !links.IsNumber(l.Port) || len(broken) == len(ports) {
 			declared := strings.Join(sets.List(links.ListPorts(fields.MapAt(selected[0].Object, "spec"))), ", ")
 			remedy := cause.Remedy{Advice: "correct its targetPort. The Pods declare " + cmp.Or(declared, "no port")}
-			return []finding{{kind: "link", text: "none of its Pods declares its target port " + l.Port, remedy: remedy}}
+			return []finding{{kind: TypeLink, text: "none of its Pods declares its target port " + l.Port, remedy: remedy}}
 		}
 	}
 	return nil
@@ -68,7 +68,7 @@ func findStrayPods(ports []links.Link, selected []view.Pod) []finding {
 					Advice:  "add a label to its selector that only the serving Pods have",
 					Command: []string{"get", "pods", "--show-labels", "-n", owner.Namespace},
 				}
-				return []finding{{kind: "link", text: text, remedy: remedy}}
+				return []finding{{kind: TypeLink, text: text, remedy: remedy}}
 			}
 		}
 	}

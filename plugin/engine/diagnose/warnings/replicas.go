@@ -28,5 +28,5 @@ func (s *search) checkReplicas(ctx context.Context, ref object.Ref, _ *unstructu
 		Command: []string{"scale", strings.ToLower(ref.Kind) + "/" + ref.Name, "--replicas", strconv.Itoa(count), "-n", ref.Namespace},
 	}
 	text := "it was scaled to zero, but was applied with " + wording.Count(count, "replica")
-	return []finding{{kind: "replicas", text: text, remedy: remedy}}
+	return []finding{{kind: TypeReplicas, text: text, remedy: remedy}}
 }

@@ -66,7 +66,7 @@ func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstru
 		}
 		return f.ExplainPast(ctx, live, newest.pod.Unstructured)
 	}
-	return []finding{{kind: "restarts", text: text, time: newest.at, explain: explain}}
+	return []finding{{kind: TypeRestarts, text: text, time: newest.at, explain: explain}}
 }
 
 func (s *search) listTroubled(ctx context.Context, namespace string) ([]pastTrouble, error) {

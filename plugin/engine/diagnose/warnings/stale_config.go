@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -33,7 +34,7 @@ type stalePod struct {
 
 // checkStaleConfig reports the ConfigMaps and Secrets whose old values the Pods of an object still have.
 func (s *search) checkStaleConfig(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) (out []finding) {
-	if len(s.KeyChanges) == 0 || !hasLastingPods(ref) || slices.Contains(plan.ListAccepted(live.Object), plan.StaleConfigEffect) {
+	if len(s.KeyChanges) == 0 || !hasLastingPods(ref) || slices.Contains(plan.ListAccepted(live.Object), failon.StaleConfigEffect) {
 		return nil
 	}
 	all, err := s.stale.Get(ref.Namespace, func() (found []stalePod, err error) {
@@ -125,7 +126,7 @@ func describeStale(ref object.Ref, live *unstructured.Unstructured, pods []stale
 		remedy = cause.Remedy{Advice: "restart it", Command: []string{"rollout", "restart", strings.ToLower(ref.Kind) + "/" + ref.Name, "-n", ref.Namespace}}
 	}
 	return finding{
-		kind: plan.StaleConfigEffect,
+		kind: failon.StaleConfigEffect,
 		text: fmt.Sprintf("%s started before a run changed %s of %s %s",
 			subject, wording.List(slices.Sorted(maps.Keys(keys)), maxStaleKeys), first.setting.Kind, first.setting.Name),
 		time:   slices.MaxFunc(slices.Collect(maps.Values(keys)), time.Time.Compare),

@@ -44,22 +44,22 @@ func combine(searches ...search) search {
 // allChecks returns the checks in the order of their output. Each has a row in package failon.
 func allChecks() []effectType {
 	return []effectType{
-		{"data", combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters)},
-		{plan.SecondWriterEffect, findSecondWriters},
-		{"endpoints", combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
-		{"missing-reference", combine(findMissingReferences, findStalledHooks)},
-		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
-		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
-		{"host", combine(findLostHosts, findDeletedCurrentHolders, findClaimedHosts)},
-		{"no-node", combine(findUnplacedPods, findOccupiedNodes)},
-		{"address", findLostAddresses},
-		{"no-eviction", findBlockedEvictions},
-		{"stored-objects", findDroppedFields},
-		{"rights", findGainedRights},
-		{"takeover", combine(findTakeovers, findForeignDeletions)},
-		{plan.NewObjectEffect, findUnmetNeeds},
-		{plan.StaleConfigEffect, findStaleConfig},
-		{plan.RestartEffect, combine(findRestarts, findReloads, findEarlyStops, findWaitsForClaims)},
+		{failon.DataEffect, combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters)},
+		{failon.SecondWriterEffect, findSecondWriters},
+		{failon.EndpointsEffect, combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
+		{failon.MissingReferenceEffect, combine(findMissingReferences, findStalledHooks)},
+		{failon.PodsRefusedEffect, combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
+		{failon.BrokenLinkEffect, combine(findBrokenLinks, findMentionedDeletions)},
+		{failon.HostEffect, combine(findLostHosts, findDeletedCurrentHolders, findClaimedHosts)},
+		{failon.NoNodeEffect, combine(findUnplacedPods, findOccupiedNodes)},
+		{failon.AddressEffect, findLostAddresses},
+		{failon.NoEvictionEffect, findBlockedEvictions},
+		{failon.StoredObjectsEffect, findDroppedFields},
+		{failon.RightsEffect, findGainedRights},
+		{failon.TakeoverEffect, combine(findTakeovers, findForeignDeletions)},
+		{failon.NewObjectEffect, findUnmetNeeds},
+		{failon.StaleConfigEffect, findStaleConfig},
+		{failon.RestartEffect, combine(findRestarts, findReloads, findEarlyStops, findWaitsForClaims)},
 	}
 }
 

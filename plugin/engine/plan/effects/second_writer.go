@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -13,7 +14,7 @@ import (
 
 const (
 	secondWriterOutcomes = "On the same node, both write and can corrupt the data. On another node, the new Pod waits in vain"
-	secondWriterConsent  = "If the application can share the directory, add the annotation " + plan.AcceptAnnotation + ": " + plan.SecondWriterEffect
+	secondWriterConsent  = "If the application can share the directory, add the annotation " + plan.AcceptAnnotation + ": " + failon.SecondWriterEffect
 	secondWriterRemedy   = "Set spec.strategy.type: Recreate. " + secondWriterConsent
 )
 
@@ -54,7 +55,7 @@ func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []
 		return cv.warnAboutOverlap(ctx, c.Ref, c.ListOverlappedClaims(), "starts")
 	}
 	isRolled := c.Is(kinds.Deployment) && !kinds.IsRecreated(c.After) && kinds.CountReplicas(c.After) == 1
-	if !isRolled || slices.Contains(readAccepted(c.Object), plan.SecondWriterEffect) {
+	if !isRolled || slices.Contains(readAccepted(c.Object), failon.SecondWriterEffect) {
 		return nil
 	}
 	notes := cv.reportExclusiveClaim(ctx, c.Ref, slice.Filter(written, isNew), func(claim string) finding {

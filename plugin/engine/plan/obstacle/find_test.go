@@ -80,8 +80,8 @@ func listTypeCases() []typeCase {
 		{plan.ObstacleNamespace, withKnown(plan.ObstacleNamespace, plan.ChangeNamespace), "3 3 3 0 3 3", "--change-namespace"},
 		{plan.ObstacleContext, withKnown(plan.ObstacleContext), "3 3 3 3 3 3", ""},
 		{plan.ObstacleRestoration, withKnown(plan.ObstacleRestoration), "3 3 3 0 3 3", ""},
-		{plan.ObstacleFailOn, withWarning(plan.TypeLostObject), "3 3 3 3 3 3", "--fail-on=-lost-object"},
-		{plan.ObstacleWarning, withWarning(plan.TypeHelmValues), "3 3 3 0 3 3", "--fail-on=-helm-values"},
+		{plan.ObstacleFailOn, withWarning(failon.TypeLostObject), "3 3 3 3 3 3", "--fail-on=-lost-object"},
+		{plan.ObstacleWarning, withWarning(failon.TypeHelmValues), "3 3 3 0 3 3", "--fail-on=-helm-values"},
 		{plan.ObstacleFailedCheck, withObject(plan.OpUpdate, func(o *plan.Object) { o.Handover.ReadErr = errors.New("timeout") }), "1 1 1 0 1 1", ""},
 		{plan.ObstacleInvalid, withFailure(&plan.InvalidError{Lines: []string{"invalid"}}), "1 1 1 0 3 -", ""},
 		{plan.ObstacleUnreadable, withFailure(plan.ErrUnreadable), "1 1 0 0 3 -", ""},
@@ -121,7 +121,7 @@ func listTypeCases() []typeCase {
 
 func findIn(t *testing.T, facts Facts, examples ...example) plan.Obstacles {
 	t.Helper()
-	p := &plan.Plan{FailOn: failon.Default().Then(parseFailOn(t, plan.TypeLostObject))}
+	p := &plan.Plan{FailOn: failon.Default().Then(parseFailOn(t, failon.TypeLostObject))}
 	facts.Flags = []plan.Remedy{
 		plan.ChangeNamespace, plan.ForceConflicts, plan.Recreate, plan.Prune, plan.Adopt, plan.PruneProtected, plan.AllowEmptyFiles,
 	}
@@ -180,11 +180,11 @@ func TestConsentOnlyCoversDefaultWarnings(t *testing.T) {
 		warning string
 		want    plan.Outcome
 	}{
-		"no question":      {Consent{}, plan.TypeHelmValues, plan.OutcomeStop},
-		"a question":       {Consent{WillAsk: true}, plan.TypeHelmValues, plan.OutcomeAsk},
-		"a named check":    {Consent{WillAsk: true}, plan.TypeLostObject, plan.OutcomeStop},
-		"its answer":       {Consent{Checks: []string{plan.TypeHelmValues}}, plan.TypeHelmValues, plan.OutcomeAsk},
-		"a further reason": {Consent{Checks: []string{"data"}}, plan.TypeHelmValues, plan.OutcomeStop},
+		"no question":      {Consent{}, failon.TypeHelmValues, plan.OutcomeStop},
+		"a question":       {Consent{WillAsk: true}, failon.TypeHelmValues, plan.OutcomeAsk},
+		"a named check":    {Consent{WillAsk: true}, failon.TypeLostObject, plan.OutcomeStop},
+		"its answer":       {Consent{Checks: []string{failon.TypeHelmValues}}, failon.TypeHelmValues, plan.OutcomeAsk},
+		"a further reason": {Consent{Checks: []string{"data"}}, failon.TypeHelmValues, plan.OutcomeStop},
 	} {
 		assert.Equal(t, c.want, findIn(t, Facts{Consent: c.consent}, withWarning(c.warning))[0].Outcome, name)
 	}
@@ -225,9 +225,9 @@ func TestFailedReadOnlyLeavesADeletionThatTheNextRunFinds(t *testing.T) {
 func TestExtendAddsWhatTheFlagsCause(t *testing.T) {
 	blocked := withObject(plan.OpBlocked, func(o *plan.Object) { o.Remedy = plan.Recreate })
 	follower := withObject(plan.OpRefuse, func(o *plan.Object) { o.Reason = "held back" })
-	first := findIn(t, Facts{Command: Diff}, blocked, follower, withWarning(plan.TypeHelmValues))
+	first := findIn(t, Facts{Command: Diff}, blocked, follower, withWarning(failon.TypeHelmValues))
 	assert.NotContains(t, first.AdviseOnFlags(), "If you intend this")
-	next := findIn(t, Facts{Command: Diff}, withWarning(plan.TypeHelmValues), withWarning(plan.TypeLostObject))
+	next := findIn(t, Facts{Command: Diff}, withWarning(failon.TypeHelmValues), withWarning(failon.TypeLostObject))
 
 	all := Extend(first, next, []plan.Remedy{plan.Recreate})
 

@@ -31,7 +31,7 @@ func newStopTest(failOn failon.List) func(plan.Finding) bool {
 // isRefusedByName reports whether --fail-on names a finding. A failed check may hide a warning.
 func isRefusedByName(f plan.Finding, failOn failon.List) bool {
 	mayWarn := f.Severity == plan.SeverityWarning ||
-		(f.HasFailed && f.Type != plan.StaleConfigEffect && f.Type != plan.NewObjectEffect)
+		(f.HasFailed && f.Type != failon.StaleConfigEffect && f.Type != failon.NewObjectEffect)
 	return !f.IsOptional && (failOn.Has(f.FailOnValue()) || (mayWarn && failOn.Has(failon.Warning)))
 }
 

@@ -28,7 +28,7 @@ func newEffect(effectType string, severity plan.Severity, message string) plan.F
 
 func TestEachExceptionKeepsTheOtherChecks(t *testing.T) {
 	drifted := []object.Ref{{Kind: "ConfigMap", Name: "settings"}}
-	findings := plan.Findings{plan.Caution(plan.TypeOlderCommit, "old"), newEffect("data", plan.SeverityWarning, "lost")}
+	findings := plan.Findings{plan.Caution(failon.TypeOlderCommit, "old"), newEffect("data", plan.SeverityWarning, "lost")}
 	for flag, want := range map[string]string{
 		"-restart":                          "-data,-older-commit,-drift,-added",
 		"-drift":                            "-data,-older-commit,-added",
@@ -54,12 +54,12 @@ func TestDefaultStopsOnlyOnWhatItHasFound(t *testing.T) {
 		flag, want string
 	}{
 		"an effect":                   {newEffect("data", plan.SeverityWarning, "lost"), "", byDefault},
-		"a remark":                    {plan.Warning(plan.TypeGeneratedValue, "random"), "", byDefault},
-		"an older commit":             {plan.Caution(plan.TypeOlderCommit, "old"), "", byDefault},
-		"a restart":                   {newEffect(plan.RestartEffect, plan.SeverityWarning, "stops"), "", passes},
-		"a restart, with warning":     {newEffect(plan.RestartEffect, plan.SeverityWarning, "stops"), "warning", byName},
+		"a remark":                    {plan.Warning(failon.TypeGeneratedValue, "random"), "", byDefault},
+		"an older commit":             {plan.Caution(failon.TypeOlderCommit, "old"), "", byDefault},
+		"a restart":                   {newEffect(failon.RestartEffect, plan.SeverityWarning, "stops"), "", passes},
+		"a restart, with warning":     {newEffect(failon.RestartEffect, plan.SeverityWarning, "stops"), "warning", byName},
 		"a note":                      {newEffect("host", plan.SeverityInfo, "removed"), "", passes},
-		"a caution":                   {plan.Caution(plan.TypeDroppedOverride, "edited"), "", passes},
+		"a caution":                   {plan.Caution(failon.TypeDroppedOverride, "edited"), "", passes},
 		"a missing permission":        {newEffect("data", plan.SeverityNotChecked, "forbidden"), "", passes},
 		"a missing permission, named": {newEffect("data", plan.SeverityNotChecked, "forbidden"), "data", byName},
 		"a failed read":               {failed, "", passes},
@@ -69,7 +69,7 @@ func TestDefaultStopsOnlyOnWhatItHasFound(t *testing.T) {
 		"another exception":           {newEffect("data", plan.SeverityWarning, "lost"), "-host", byDefault},
 		"another check":               {newEffect("data", plan.SeverityWarning, "lost"), "drift", byDefault},
 		"its check":                   {newEffect("data", plan.SeverityWarning, "lost"), "data", byName},
-		"none":                        {plan.Caution(plan.TypeOlderCommit, "old"), "none", passes},
+		"none":                        {plan.Caution(failon.TypeOlderCommit, "old"), "none", passes},
 	} {
 		failOn := failon.Default()
 		if c.flag != "" {
@@ -82,11 +82,11 @@ func TestDefaultStopsOnlyOnWhatItHasFound(t *testing.T) {
 }
 
 func TestRefusalBeginsWithTheWarningAndQuotesEveryType(t *testing.T) {
-	findings := plan.Findings{plan.Warning(plan.TypeDroppedOverride, "manifest web: drops --set tag")}
+	findings := plan.Findings{plan.Warning(failon.TypeDroppedOverride, "manifest web: drops --set tag")}
 	for _, name := range strings.Fields("a b c d f g") {
-		findings.Add(newEffect(plan.RestartEffect, plan.SeverityInfo, "Deployment "+name+" restarts"))
+		findings.Add(newEffect(failon.RestartEffect, plan.SeverityInfo, "Deployment "+name+" restarts"))
 	}
-	findings.Add(newEffect(plan.RestartEffect, plan.SeverityWarning, "Deployment e stops"))
+	findings.Add(newEffect(failon.RestartEffect, plan.SeverityWarning, "Deployment e stops"))
 
 	found := FindInReport(&report.Plan{FailOn: parseFailOn(t, "warning,restart"), Effects: findings.Effects(), Remarks: findings.Remarks()})
 

@@ -123,7 +123,7 @@ func findInLeftovers(p *plan.Plan, facts Facts) (found plan.Obstacles) {
 // canWait reports whether a run can leave a deletion to the next one, after a failed read. --fail-on may need its
 // effects. The next run can't find an object that no record lists, such as one of a Helm release.
 func canWait(p *plan.Plan, l plan.Leftover, facts Facts) bool {
-	needsEffects := p.FailOn.Has(failon.Warning, "data", "broken-link")
+	needsEffects := p.FailOn.Has(failon.Warning, failon.DataEffect, failon.BrokenLinkEffect)
 	return !facts.IsAtomic && !needsEffects && isRecorded(p, l.Manifest, l.Ref())
 }
 

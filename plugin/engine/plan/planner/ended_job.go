@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -61,9 +62,9 @@ func keepJobRemoved(s *subject, end readiness.JobEnd) {
 	s.Past.JobEnd = end
 	switch {
 	case s.IsUnfinishedJob():
-		f := plan.Warning(plan.TypeUnfinishedJob,
+		f := plan.Warning(failon.TypeUnfinishedJob,
 			"%s may have failed: the last run ended while it waited, and the Job was deleted since; %s. "+
-				"If it has succeeded, --fail-on=-%s records it as done", s.Ref.Brief(), plan.UnseenJobAdvice, plan.TypeUnfinishedJob)
+				"If it has succeeded, --fail-on=-%s records it as done", s.Ref.Brief(), plan.UnseenJobAdvice, failon.TypeUnfinishedJob)
 		s.addPlanFinding(f.In(s.Manifest).About(s.Ref))
 	case end == readiness.JobUnseen:
 		f := plan.NotChecked(plan.TypeReadiness, "%s: %s; %s", s.Ref, plan.UnseenJobReason, plan.UnseenJobAdvice)

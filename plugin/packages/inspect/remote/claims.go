@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -55,7 +56,7 @@ func listClaimChanges(preview *planreport.Plan) (deletion.ClaimChanges, error) {
 	}
 	unused := sets.New[string]()
 	for _, e := range preview.Effects {
-		isAboutData := e.Type == "data" && e.Severity == plan.SeverityWarning
+		isAboutData := e.Type == failon.DataEffect && e.Severity == plan.SeverityWarning
 		if isAboutData && e.Object.Kind == kinds.PersistentVolumeClaim.Kind {
 			unused.Insert(e.Object.Name)
 		}
