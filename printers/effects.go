@@ -77,7 +77,7 @@ func foldEqualEffects(list []plan.Finding, names Names) []string {
 	var predicates []string
 	objects := map[string][]string{}
 	for _, e := range list {
-		predicate := e.Predicate()
+		predicate := e.Predicate
 		if e.Accepted {
 			predicate += " (accepted)"
 		}

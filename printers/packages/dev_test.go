@@ -80,8 +80,8 @@ func newAppliedActs() []report.Act {
 		IsEffect: true,
 		Severity: plan.SeverityWarning,
 		Object:   plan.EffectObject{Kind: "Service", Namespace: "sandbox", Name: "web"},
-		Message:  "Service sandbox/web has lost its Pods",
 	}
+	warning.SetPredicate("has lost its Pods")
 	return []report.Act{
 		newWriteAct(plan.OpCreate, "ConfigMap", "new", nil, newData(map[string]any{"a": "b"})),
 		newWriteAct(plan.OpUpdate, "ConfigMap", "small", newData("web"), newData("\x1b[2Jwbe")),

@@ -204,7 +204,7 @@ func TestRestartAppearsOnceInItsStrongestForm(t *testing.T) {
 		r.Effects = nil
 		for _, o := range r.Objects {
 			f := plan.Finding{Type: failon.RestartEffect, Severity: plan.SeverityInfo, Object: plan.EffectObject{Group: "apps", Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}}
-			f.Message = f.Object.String() + " stops its only Pod"
+			f.SetPredicate("stops its only Pod")
 			describe(&f)
 			r.Effects = append(r.Effects, f)
 		}

@@ -16,7 +16,7 @@ import (
 
 func newEffect(severity plan.Severity, name, predicate string) plan.Finding {
 	o := plan.EffectObject{Kind: "Deployment", Namespace: "shop", Name: name}
-	return plan.Finding{Type: "restart", Object: o, Severity: severity, Message: o.String() + " " + predicate}
+	return plan.Finding{Type: "restart", Object: o, Severity: severity, Message: o.String() + " " + predicate, Predicate: predicate}
 }
 
 func TestEffectsAreFoldedAndWarningsAreKept(t *testing.T) {

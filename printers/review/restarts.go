@@ -19,7 +19,7 @@ func (it item) restartsPods() bool { return it.change.Difference.RestartsPods }
 func describeRestart(restart plan.Finding) string {
 	switch {
 	case !restart.IsRecreate:
-		return cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")
+		return cmp.Or(printers.CleanCell(restart.Predicate), "restarts Pods")
 	case restart.RestartedPods == 0:
 		return "stops its Pods first (Recreate)"
 	}

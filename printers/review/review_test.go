@@ -205,7 +205,8 @@ func twoManifests(t *testing.T) *report.Plan {
 		gateway("shop", "gateway.networking.k8s.io"),
 	}}
 	affected := plan.EffectObject{Group: "networking.istio.io", Kind: "Gateway", Namespace: "shop", Name: "in"}
-	r.Effects = []plan.Finding{{Object: affected, Severity: plan.SeverityWarning, Message: affected.String() + " no longer reaches Deployment.apps shop/web"}}
+	r.Effects = []plan.Finding{{Object: affected, Severity: plan.SeverityWarning}}
+	r.Effects[0].SetPredicate("no longer reaches Deployment.apps shop/web")
 	return printertest.Restored(r)
 }
 

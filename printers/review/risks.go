@@ -23,7 +23,7 @@ const (
 // groupRisks returns the texts of the risks by object.
 func groupRisks(r *report.Plan) (byObject orderedGroups[object.Ref, string]) {
 	for _, f := range slice.Filter(r.Remarks, plan.Finding.IsRisk) {
-		byObject.add(object.Ref(f.Object), f.Predicate())
+		byObject.add(object.Ref(f.Object), f.Predicate)
 	}
 	return byObject
 }

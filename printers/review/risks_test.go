@@ -79,7 +79,7 @@ func TestRisksAreNamed(t *testing.T) {
 		before, after := splitVersions(c.text)
 		var found []string
 		for _, f := range slice.Filter(compareTexts(t, before, after).Remarks, plan.Finding.IsRisk) {
-			found = append(found, string(f.Risk)+": "+f.Predicate())
+			found = append(found, string(f.Risk)+": "+f.Predicate)
 		}
 		assert.Equal(t, c.want, strings.Join(found, "; "), name)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -37,9 +36,11 @@ type Finding struct {
 	// OtherObjects has the rest of the objects, if a remark is about several.
 	OtherObjects []EffectObject `json:"otherObjects,omitempty"`
 	Severity     Severity       `json:"severity"`
-	// Message is only masked in a report. The message of an effect begins with Object.String and a blank.
+	// Message is only masked in a report. The message of an effect or a risk begins with Object.String and a blank.
 	Message string `json:"message"`
-	// Risk is only set for TypeRisk. Its message begins with Object.String and a blank.
+	// Predicate is the rest of such a message, see SetPredicate. It is masked together with Message.
+	Predicate string `json:"-"`
+	// Risk is only set for TypeRisk.
 	Risk Risk `json:"risk,omitempty"`
 	// Accepted is set if the user accepts the finding. It then stops no run.
 	Accepted bool `json:"accepted,omitempty"`
@@ -149,8 +150,11 @@ func (f Finding) About(refs ...object.Ref) Finding {
 	return f
 }
 
-// Predicate returns the message of an effect without the object.
-func (f Finding) Predicate() string { return strings.TrimPrefix(f.Message, f.Object.String()+" ") }
+// SetPredicate makes the message a sentence that begins with Object. Object must be set.
+func (f *Finding) SetPredicate(predicate string) {
+	f.Predicate = predicate
+	f.Message = f.Object.String() + " " + predicate
+}
 
 // FailOnValue returns the value with which --fail-on names the finding.
 func (f Finding) FailOnValue() string { return cmp.Or(f.FailOnName, f.Type) }
@@ -261,5 +265,6 @@ func (p *Plan) PrependFindings(earlier Findings) {
 	p.Findings = slices.Concat(earlier, p.Findings)
 	for i, f := range earlier {
 		p.Findings[i].Message = p.Masker.Scrub(f.Message)
+		p.Findings[i].Predicate = p.Masker.Scrub(f.Predicate)
 	}
 }

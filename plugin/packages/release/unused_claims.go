@@ -2,7 +2,6 @@ package release
 
 import (
 	"context"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -62,9 +61,11 @@ func (u *upgrade) listDroppedClaims(stages []*stage) (names, prefixes sets.Set[s
 
 func (u *upgrade) warnAboutUnused(claim string) plan.Finding {
 	subject := plan.EffectObject{Kind: claimKind, Namespace: u.Namespace, Name: claim}
-	message := fmt.Sprintf("%s is left unused. It keeps its data", subject)
+	predicate := "is left unused. It keeps its data"
 	if u.keeper.kept.Has(claim) {
-		message += ", but Deckhouse would delete it"
+		predicate += ", but Deckhouse would delete it"
 	}
-	return plan.Finding{Type: failon.DataEffect, Object: subject, Severity: plan.SeverityWarning, Message: message, IsEffect: true}
+	warning := plan.Finding{Type: failon.DataEffect, Object: subject, Severity: plan.SeverityWarning, IsEffect: true}
+	warning.SetPredicate(predicate)
+	return warning
 }

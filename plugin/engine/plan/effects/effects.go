@@ -219,7 +219,7 @@ func (f finding) causedBy(causes ...*view.Change) finding {
 // newEffect applies the annotations of the object and of the causes.
 func (cv *clusterView) newEffect(name string, f finding) plan.Finding {
 	e := plan.Finding{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
-	e.Message = e.Object.String() + " " + f.text
+	e.SetPredicate(f.text)
 	e.IsEffect = true
 	e.IsDanger = f.isDanger
 	e.IsOptional = f.isOptional
@@ -228,7 +228,7 @@ func (cv *clusterView) newEffect(name string, f finding) plan.Finding {
 	e.RestartedPods = f.restartedPods
 	e.IsRecreate = f.isRecreate
 	if len(f.errs) > 0 {
-		e.Message += ": " + describeErrors(cv.plan.Actor, f.errs)
+		e.SetPredicate(f.text + ": " + describeErrors(cv.plan.Actor, f.errs))
 		e.IsDenied = !slices.ContainsFunc(f.errs, func(err error) bool { return err != nil && !apierror.IsPermissionDenied(err) })
 	}
 	for _, c := range f.causes {

@@ -23,7 +23,7 @@ func parseFailOn(t *testing.T, text string) failon.List {
 }
 
 func newEffect(effectType string, severity plan.Severity, message string) plan.Finding {
-	return plan.Finding{Type: effectType, Severity: severity, Message: message, IsEffect: true}
+	return plan.Finding{Type: effectType, Severity: severity, Message: message, Predicate: message, IsEffect: true}
 }
 
 func TestEachExceptionKeepsTheOtherChecks(t *testing.T) {
@@ -121,7 +121,8 @@ func TestRefusalIsMaskedAsInTheDiff(t *testing.T) {
 		"spec": map[string]any{"selector": map[string]any{"tenant": "c0rrect-horse"}},
 	}
 	service.Masking.Recorded = mask.HidePaths(service.Ref, []object.Path{{"spec", "selector", "tenant"}})
-	effect := plan.Warning("endpoints", "Service web loses its Pods: no Pod has tenant=c0rrect-horse").About(service.Ref)
+	effect := plan.Finding{Type: "endpoints", Severity: plan.SeverityWarning}.About(service.Ref)
+	effect.SetPredicate("loses its Pods: no Pod has tenant=c0rrect-horse")
 	effect.IsEffect = true
 	effect.Sources = []*plan.Object{service}
 	p := &plan.Plan{FailOn: failOn, Findings: plan.Findings{effect}}

@@ -31,8 +31,8 @@ func (b builder) effects(list []plan.Finding) []plan.Finding {
 				}
 			}
 		}
-		text := hideShortWords(masker.ScrubAnswer(e.Predicate(), bodies...), masker.With(bodies...))
-		out[i].Message = e.Object.String() + " " + text
+		text := hideShortWords(masker.ScrubAnswer(e.Predicate, bodies...), masker.With(bodies...))
+		out[i].SetPredicate(text)
 	}
 	return out
 }

@@ -23,6 +23,7 @@ func (b builder) remarks(list plan.Findings) plan.Findings {
 	out := slices.Clone(list)
 	for i, f := range out {
 		out[i].Message = b.masker.Scrub(f.Message)
+		out[i].Predicate = b.masker.Scrub(f.Predicate)
 		out[i].ShortMessage = b.masker.Scrub(f.ShortMessage)
 	}
 	return out

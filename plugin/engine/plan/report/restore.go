@@ -13,11 +13,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// Restore completes a report that was decoded from JSON, which has its paths only as text.
+// Restore completes a report that was decoded from JSON, which has its paths and predicates only as text.
 func (r *Plan) Restore() {
 	r.markAdditions(nil)
-	for i := range r.Effects {
+	for i, f := range r.Effects {
 		r.Effects[i].IsEffect = true
+		r.Effects[i].Predicate = parsePredicate(f)
+	}
+	for i, f := range r.Remarks {
+		if f.IsRisk() {
+			r.Remarks[i].Predicate = parsePredicate(f)
+		}
 	}
 	for i, f := range r.Added {
 		r.Added[i].At = parsePath(&fields.Finder{}, f.Path, nil, nil)
@@ -33,6 +39,10 @@ func (r *Plan) Restore() {
 		// The JSON of a controller only has the text.
 		r.Objects[position].HasOnlyConflicts = o.Op.IsRefusal() && o.Reason == plan.DescribeConflicts(o.Differences)
 	}
+}
+
+func parsePredicate(f plan.Finding) string {
+	return strings.TrimPrefix(f.Message, f.Object.String()+" ")
 }
 
 // parsePath reads a path such as .spec.containers[name="app"].image. Field names aren't quoted, so

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -40,4 +41,20 @@ func FuzzAnyPathGivesAChange(f *testing.F) {
 		r.Restore()
 		require.Len(t, r.Objects[0].Changes(), 1)
 	})
+}
+
+func TestDecodedFindingsGetTheirPredicates(t *testing.T) {
+	web := plan.EffectObject{Group: "apps", Kind: "Deployment", Namespace: "shop", Name: "web"}
+	effect := plan.Finding{Object: web, IsEffect: true}
+	effect.SetPredicate("stops its only Pod")
+	risk := plan.Finding{Type: plan.TypeRisk, Object: web}
+	risk.SetPredicate("loses its probe")
+	want := Plan{Effects: plan.Findings{effect}, Remarks: plan.Findings{risk, plan.Note(plan.TypeHook, "a hook runs")}}
+	data, err := json.Marshal(want)
+	require.NoError(t, err)
+
+	var got Plan
+	require.NoError(t, json.Unmarshal(data, &got))
+	got.Restore()
+	assert.Equal(t, want.ListFindings(), got.ListFindings())
 }

@@ -95,8 +95,8 @@ func (o Object) describeRisks(risks []risk) (notes plan.Findings) {
 		} else if len(names[r]) > 0 {
 			text = strings.Replace(text, "%s", wording.List(names[r], maxRiskNames), 1)
 		}
-		note := plan.Note(plan.TypeRisk, "%s %s", ref.Brief(), text).In(o.Manifest).About(ref)
-		note.Risk = r.kind
+		note := plan.Finding{Type: plan.TypeRisk, Severity: plan.SeverityInfo, Risk: r.kind}.In(o.Manifest).About(ref)
+		note.SetPredicate(text)
 		notes.Add(note)
 	}
 	return notes

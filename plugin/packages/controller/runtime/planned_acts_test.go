@@ -23,7 +23,7 @@ func TestActsTakeEffectWithTheirWrite(t *testing.T) {
 	removed := newObject("removed", plan.OpDelete)
 	newEffect := func(text string, sources ...*plan.Object) plan.Finding {
 		about := plan.EffectObject(same.Ref)
-		return plan.Finding{IsEffect: true, Object: about, Message: about.String() + " " + text, Sources: sources}
+		return plan.Finding{IsEffect: true, Object: about, Message: about.String() + " " + text, Predicate: text, Sources: sources}
 	}
 	p := &plan.Plan{
 		Objects:  []*plan.Object{same, changed, removed},
