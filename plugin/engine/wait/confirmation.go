@@ -165,7 +165,7 @@ func (c *confirmation) expire(t *step) {
 func (c *confirmation) stop(t *step) {
 	c.isActive = false
 	for _, s := range c.listUnstable() {
-		s.reason = s.watch.instability.reason
+		s.reason = plainReason(s.watch.instability.reason)
 		t.reopen(s)
 	}
 }

@@ -158,7 +158,7 @@ func (h *history) describe(pod string, now time.Time) instability {
 	life := h.last
 	d := instability{failedAttempt: h.failedAttempt}
 	if !life.IsRunning || !h.failedAttempt.IsZero() || life.Restarts >= readiness.MinRestarts {
-		d.fault = "its new Pods " + cmp.Or(life.Fault.Text, "keep crashing")
+		d.fault = plainReason("its new Pods " + cmp.Or(life.Fault.Text, "keep crashing"))
 	}
 	if life.IsRunning {
 		d.reason = "container " + life.Container + " of Pod " + pod + " has restarted, and may crash again"

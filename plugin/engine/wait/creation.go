@@ -41,7 +41,7 @@ func judgeCreation(t *step, s *subject, found Creation) {
 		t.withRefusals[s] = true
 	default:
 		s.isStuck = true
-		t.failWithCause(s, s.scrub(found.Fault))
+		t.failWithCause(s, plainReason(s.scrub(found.Fault)))
 		return
 	}
 	readCreationAfter(t, s, podsEvery)

@@ -67,12 +67,12 @@ func (t *step) drop(id ID) {
 func (t *step) leave(s *subject) {
 	switch {
 	case s.state == explaining && t.stopped == Interrupted:
-		t.end(s, Report{Type: Failed, Reason: s.failure})
+		t.end(s, Report{Type: Failed, Reason: s.failure.whole})
 	case s.state != waiting:
 	case t.stopped == Interrupted:
-		t.end(s, Report{Type: Left, Reason: s.scrub(s.reason)})
+		t.end(s, Report{Type: Left, Reason: s.scrub(s.reason.whole)})
 	case t.stopped == Abandoned:
-		t.end(s, Report{Type: Left, Reason: s.describe()})
+		t.end(s, Report{Type: Left, Reason: s.describe().whole})
 	default:
 		t.timeOut(s, t.RunTimeout)
 	}
@@ -82,16 +82,17 @@ func (t *step) leave(s *subject) {
 func (t *step) timeOut(s *subject, limit time.Duration) {
 	switch {
 	case s.IsDeleted:
-		t.failAtLimit(s, fmt.Sprintf("not deleted after %s: %s", limit, s.describe()))
+		t.failAtLimit(s, s.describe().withPrefix(fmt.Sprintf("not deleted after %s: ", limit)))
 	case s.isInconclusive(t.now):
 		t.endUnconfirmed(s)
 	case s.mayStayUnready() && s.decideBefore(t.now).State != readiness.Ready:
-		t.tolerate(s, s.describe())
+		t.tolerate(s, s.describe().whole)
 	case s.decide(s.latest, t.now).IsAtWork:
-		t.failAtLimit(s, fmt.Sprintf("not ready after %s: %s. If that state is ready, say so with the annotation %s",
-			limit, s.describe(), rules.ReadyWhenAnnotation))
+		reason := fmt.Sprintf("not ready after %s: %s. If that state is ready, say so with the annotation %s",
+			limit, s.describe().whole, rules.ReadyWhenAnnotation)
+		t.failAtLimit(s, plainReason(reason))
 	default:
-		t.failAtLimit(s, fmt.Sprintf("not ready after %s: %s", limit, s.describe()))
+		t.failAtLimit(s, s.describe().withPrefix(fmt.Sprintf("not ready after %s: ", limit)))
 	}
 }
 
@@ -113,7 +114,7 @@ func (t *step) endRemovedJob(s *subject) {
 	case readiness.JobCompleted:
 		t.end(s, Report{Type: Ready})
 	case readiness.JobFailed:
-		t.failWithCause(s, "it failed, and was deleted after its TTL")
+		t.failWithCause(s, plainReason("it failed, and was deleted after its TTL"))
 	default:
 		t.end(s, Report{Type: Ready, Reason: plan.UnseenJobReason})
 	}
@@ -132,7 +133,7 @@ func (t *step) endPaused(s *subject, reason string) {
 	isMeant, _, _ := unstructured.NestedBool(s.Planned.Desired.Body, "spec", "paused")
 	mayCollectChanges := s.isReloaded() && !s.Planned.RestartsPods() // the run has no rollout of its own
 	if !isMeant && !mayCollectChanges && !s.mayStayUnready() {
-		t.failWithCause(s, reason+". The files don't pause it: resume it with kubectl rollout resume")
+		t.failWithCause(s, plainReason(reason+". The files don't pause it: resume it with kubectl rollout resume"))
 		return
 	}
 	t.note(s, reason)
@@ -141,7 +142,7 @@ func (t *step) endPaused(s *subject, reason string) {
 
 // endUnconfirmed ends the wait for an object that its operator pauses, or whose readiness can't be known.
 func (t *step) endUnconfirmed(s *subject) {
-	reason := "not checked: " + s.reason
+	reason := "not checked: " + s.reason.whole
 	verdict := s.decide(s.latest, t.now)
 	if verdict.IsPaused {
 		reason = verdict.Describe()
@@ -149,7 +150,7 @@ func (t *step) endUnconfirmed(s *subject) {
 	kind := s.Planned.Ref.GroupKind()
 	switch {
 	case s.awaitsFirstAnswer() && !verdict.IsPaused: // the confirmation goes on waiting
-		reason = s.reason
+		reason = s.reason.whole
 	case s.judge.unanswered == nil:
 		t.silentKinds.Delete(kind)
 		t.note(s, reason)
@@ -177,7 +178,7 @@ func (t *step) failOverwritten(s *subject) {
 
 // failWithCause asks for the conditions, events and logs about a failure, and then fails the object with them. reason
 // is masked.
-func (t *step) failWithCause(s *subject, reason string) {
+func (t *step) failWithCause(s *subject, reason reasonText) {
 	s.state = explaining
 	s.failure = reason
 	t.hasFailure = true
@@ -185,8 +186,8 @@ func (t *step) failWithCause(s *subject, reason string) {
 	t.request(Unwatch{ID: s.ID})
 	t.report(s, Report{Type: Failing})
 	if t.failures > maxExplained || t.stopped == Interrupted {
-		t.end(s, Report{Type: Failed, Reason: reason})
+		t.end(s, Report{Type: Failed, Reason: reason.whole})
 		return
 	}
-	t.request(Explain{ID: s.ID, Live: s.latest, Reported: reason})
+	t.request(Explain{ID: s.ID, Live: s.latest, Reported: reason.whole})
 }

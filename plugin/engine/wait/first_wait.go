@@ -25,7 +25,7 @@ const (
 func (t *step) begin(s *subject) {
 	u := s.Live
 	if s.IsDeleted {
-		t.wait(s, u, s.describeDeletion(u), s.findTimeout())
+		t.wait(s, u, plainReason(s.describeDeletion(u)), s.findTimeout())
 		return
 	}
 	if s.judge.expectOperator(u, s.hasReloader()) {
@@ -48,7 +48,7 @@ func (t *step) begin(s *subject) {
 	case !s.mustWait(t.now):
 		t.end(s, Report{Type: Tolerated})
 	default:
-		t.wait(s, u, verdict.Reason, s.findTimeout())
+		t.wait(s, u, readReason(verdict), s.findTimeout())
 		if s.state == waiting {
 			t.handleVerdict(s, verdict)
 		}
@@ -61,7 +61,7 @@ func hasOnlyMetadata(u *unstructured.Unstructured) bool {
 }
 
 // wait asks for all observations of a waiting subject, and sets its time limit.
-func (t *step) wait(s *subject, u *unstructured.Unstructured, reason string, limit time.Duration) {
+func (t *step) wait(s *subject, u *unstructured.Unstructured, reason reasonText, limit time.Duration) {
 	o := s.Planned
 	s.state = waiting
 	s.latest = u
@@ -73,7 +73,7 @@ func (t *step) wait(s *subject, u *unstructured.Unstructured, reason string, lim
 		t.leave(s)
 		return
 	}
-	t.report(s, Report{Type: Waiting, Reason: s.scrub(reason), Live: u, IsProvisional: o.Op == plan.OpNone && hasOnlyMetadata(u)})
+	t.report(s, Report{Type: Waiting, Reason: s.scrub(reason.whole), Live: u, IsProvisional: o.Op == plan.OpNone && hasOnlyMetadata(u)})
 	t.limitWait(s, limit)
 	t.request(Watch{ID: s.ID, Planned: o, UID: s.UID})
 	if !s.IsDeleted {
@@ -123,7 +123,7 @@ func (t *step) observe(s *subject, u *unstructured.Unstructured) {
 	s.Version = u.GetResourceVersion()
 	switch {
 	case s.IsDeleted:
-		t.setReason(s, s.describeDeletion(u))
+		t.setReason(s, plainReason(s.describeDeletion(u)))
 	case s.isOverwritten(u):
 		t.failOverwritten(s)
 	case s.IsOutside && !s.mustWait(t.now): // another user has released it meanwhile
@@ -144,10 +144,10 @@ func isOlder(version, than string) bool {
 }
 
 // setReason reports why the run still waits for an object, if the reason is new.
-func (t *step) setReason(s *subject, reason string) {
+func (t *step) setReason(s *subject, reason reasonText) {
 	if s.reason != reason {
 		s.reason = reason
-		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
+		t.report(s, Report{Type: Waiting, Reason: s.describe().whole, Live: s.latest})
 	}
 }
 
@@ -176,7 +176,7 @@ type failingCondition struct {
 
 // judgeWaiting continues the wait. It reports progress, and ends the wait once a condition has lasted too long.
 func (t *step) judgeWaiting(s *subject, verdict readiness.Verdict) {
-	t.setReason(s, verdict.Reason)
+	t.setReason(s, readReason(verdict))
 	if readiness.IsHalfway(s.latest) {
 		t.report(s, Report{Type: Advanced, Progress: Halfway})
 	}
@@ -226,7 +226,7 @@ func (t *step) endIfLasting(s *subject, verdict readiness.Verdict, after time.Du
 		case verdict.Source != readiness.FromRule && t.findRecoveryTime(t.now) > 0:
 			t.endIfLasting(s, verdict, t.findRecoveryTime(t.now))
 		default:
-			reason := s.reason + " (for " + verdict.EndsAfter.String() + ")"
+			reason := s.reason.whole + " (for " + verdict.EndsAfter.String() + ")"
 			t.judgeFailed(s, readiness.Verdict{State: readiness.Failed, Reason: reason})
 		}
 	})
@@ -242,13 +242,13 @@ func (t *step) judgeFailed(s *subject, verdict readiness.Verdict) {
 	case isOld && s.mayStayUnready():
 		t.tolerate(s, s.scrub(verdict.Reason))
 	case s.awaitsRestart(t.now):
-		t.setReason(s, "its Pods get the new configuration at their next restart")
+		t.setReason(s, plainReason("its Pods get the new configuration at their next restart"))
 		t.judgeAgain(s, verdict, podsAfter)
 	case isOld && !isFromEarlierRun && reviewTime > 0:
-		t.setReason(s, verdict.Reason)
+		t.setReason(s, readReason(verdict))
 		t.judgeAgain(s, verdict, reviewTime)
 	default:
-		t.failWithCause(s, s.scrub(verdict.Reason))
+		t.failWithCause(s, s.scrubReason(readReason(verdict)))
 	}
 }
 

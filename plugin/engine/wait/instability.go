@@ -3,7 +3,6 @@ package wait
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -53,16 +52,28 @@ type instability struct {
 	// lacksAnswer is set if only the first answer of an operator is missing.
 	lacksAnswer bool
 	// fault is the failure if the watch ends now, and cause is the masked trouble of a Pod. Both may be empty.
-	fault, cause string
+	fault reasonText
+	cause string
 	// failedAttempt is the start of the last attempt to recover that has failed. It may be zero.
 	failedAttempt time.Time
 }
 
 func (d instability) exists() bool { return d.reason != "" }
 
+func (d instability) hasFault() bool { return d.fault.whole != "" }
+
 func (d instability) isShown() bool { return d.exists() && !d.isRoutine }
 
-func (d instability) describe() string { return strings.TrimSuffix(d.reason+"; "+d.cause, "; ") }
+func (d instability) describe() string { return plainReason(d.reason).withTrouble(d.cause).whole }
+
+// describeFault returns the fault, followed by its cause.
+func (d instability) describeFault() reasonText {
+	failure := d.fault
+	if d.cause != "" {
+		failure.whole += "; " + d.cause
+	}
+	return failure
+}
 
 // isHopeless reports whether an attempt has failed although the rest of the run was healthy.
 func (d instability) isHopeless(lastRecovery time.Time) bool {
@@ -73,8 +84,8 @@ func (d instability) isWorseThan(other instability) bool {
 	switch {
 	case !other.exists():
 		return d.exists()
-	case other.fault == "":
-		return d.fault != ""
+	case !other.hasFault():
+		return d.hasFault()
 	default:
 		return d.failedAttempt.After(other.failedAttempt)
 	}
@@ -138,7 +149,7 @@ func (c *confirmation) examine(t *step, s *subject, found Snapshot) {
 	case s.showsNewRestart(found.Live):
 		s.judge.isBinding = true
 		c.isComplete = false // the next look covers its new Pods
-		c.waitAgain(t, s, found.Live, "it restarts for its new settings")
+		c.waitAgain(t, s, found.Live, plainReason("it restarts for its new settings"))
 	case s.isOnlyWatchedForRestart(), s.IsOutside && !s.showsRestart(found.Live):
 		setInstability(t, s, instability{})
 	case s.isOverwritten(found.Live):
@@ -186,20 +197,20 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Snapshot) {
 	hasRelapsed := s.isReady && !isReady && !isScaled(s.latest, found.Live)
 	switch {
 	case next.isShown():
-		if hasRelapsed && next.fault == "" {
-			next.fault = "it is no longer ready: " + verdict.Reason
+		if hasRelapsed && !next.hasFault() {
+			next.fault = readReason(verdict).withPrefix("it is no longer ready: ")
 		}
 		setInstability(t, s, next)
 	case hasRelapsed || w.hasLateAnswer:
 		w.hasLateAnswer = false
 		w.relapses++
-		c.waitAgain(t, s, found.Live, cmp.Or(verdict.Reason, "its operator has answered"))
+		c.waitAgain(t, s, found.Live, cmp.Or(readReason(verdict), plainReason("its operator has answered")))
 	case s.awaitsFirstAnswer() && !verdict.IsPaused:
 		setInstability(t, s, instability{reason: verdict.Reason, lacksAnswer: true})
 	case w.isEarly:
 		early := instability{reason: "it has only just become ready", isRoutine: true}
 		if w.relapses > 1 {
-			early.fault = "it doesn't stay ready: " + s.reason
+			early.fault = s.reason.withPrefix("it doesn't stay ready: ")
 		}
 		setInstability(t, s, early)
 	default:
@@ -207,7 +218,7 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Snapshot) {
 	}
 }
 
-func (c *confirmation) waitAgain(t *step, s *subject, live *unstructured.Unstructured, reason string) {
+func (c *confirmation) waitAgain(t *step, s *subject, live *unstructured.Unstructured, reason reasonText) {
 	t.reopen(s)
 	t.wait(s, live, reason, max(c.findTimeLeft(s, t.now), lookInterval))
 	t.observe(s, live)
@@ -268,11 +279,11 @@ func setInstability(t *step, s *subject, next instability) {
 // endWatch fails a subject that is broken. Any other instability ends with a note.
 func endWatch(t *step, s *subject) {
 	last := s.watch.instability
-	if last.fault != "" {
+	if last.hasFault() {
 		t.reopen(s)
 		s.latest = s.watch.live
 		s.podReason = last.cause
-		reason := s.scrub(strings.TrimSuffix(last.fault+"; "+last.cause, "; "))
+		reason := s.scrubReason(last.describeFault())
 		if s.watch.readFailures >= maxReadFailures { // it may have recovered since the last look that worked
 			t.failAtLimit(s, reason)
 		} else {

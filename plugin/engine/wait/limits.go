@@ -55,9 +55,9 @@ func judgeIdle(t *step, s *subject, found LastEvent) {
 		readEventsIfIdle(t, s)
 		return
 	}
-	reason := fmt.Sprintf("no activity for %s: %s", s.Planned.Strategy.Idle, s.describe())
+	reason := s.describe().withPrefix(fmt.Sprintf("no activity for %s: ", s.Planned.Strategy.Idle))
 	if found.Err != nil {
-		reason += "; its events can't be read: " + t.DescribeError(s.Planned, found.Err)
+		reason = plainReason(reason.whole + "; its events can't be read: " + t.DescribeError(s.Planned, found.Err))
 	}
 	t.failAtLimit(s, reason)
 }
@@ -83,7 +83,7 @@ func countFailures(t *step, s *subject, all []readiness.Pod) {
 func limitFailures(t *step, s *subject, failures int) {
 	limit := s.Planned.Strategy.FailuresAllowed
 	if limit != nil && s.state == waiting && failures > *limit {
-		t.failWithCause(s, fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
-			failures, *limit, s.describeLastState()))
+		prefix := fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): ", failures, *limit)
+		t.failWithCause(s, s.describeLastState().withPrefix(prefix))
 	}
 }

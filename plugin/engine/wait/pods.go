@@ -110,7 +110,7 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 			s.containers.findFor(trouble).noteAfterRepair(trouble)
 		}
 	}
-	before := s.describe()
+	before := s.describe().whole
 	s.podReason = found.Reason
 	if found.Reason == "" {
 		s.isStuck = false
@@ -119,9 +119,9 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 	countFailures(t, s, found.All)
 	warnAboutOldPods(t, s, found.All)
 	checkStuck(t, s, found)
-	if s.state == waiting && s.describe() != before {
+	if s.state == waiting && s.describe().whole != before {
 		s.lastActivity = t.now
-		t.report(s, Report{Type: Waiting, Reason: s.describe()})
+		t.report(s, Report{Type: Waiting, Reason: s.describe().whole})
 	}
 }
 
@@ -139,6 +139,6 @@ func (p *podWatch) reportCrash(t *step, s *subject, line string) {
 	case line == "": // the kubelet may be between two containers
 		p.crashed.Delete(s)
 	case s.state == waiting:
-		t.report(s, Report{Type: Waiting, Reason: s.describe(), Details: []string{line}})
+		t.report(s, Report{Type: Waiting, Reason: s.describe().whole, Details: []string{line}})
 	}
 }

@@ -41,7 +41,7 @@ func checkStuck(t *step, s *subject, found Pods) {
 		text = "its Pods " + fault
 	}
 	if t.Stuck == FailIfStuck {
-		t.failWithCause(s, text+": "+s.describeLastState())
+		t.failWithCause(s, s.describeLastState().withPrefix(text+": "))
 		return
 	}
 	text += ". Unless they recover, the run only waits for " + s.describeFirstLimit() + ". apply --fail-fast ends a run at this point"

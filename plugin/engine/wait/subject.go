@@ -2,7 +2,6 @@ package wait
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,9 +35,10 @@ type subject struct {
 	// first is the object at the start of the first wait. Both are nil for an object that was never in motion.
 	first, latest *unstructured.Unstructured
 	// reason is about the object itself, and podReason about its Pods. Only podReason is masked.
-	reason, podReason string
+	reason    reasonText
+	podReason string
 	// failure is the masked reason of a subject that is explaining.
-	failure          string
+	failure          reasonText
 	isReady, isStuck bool
 
 	freshness  freshness
@@ -75,9 +75,9 @@ func (s *subject) isOpen() bool { return s.state == waiting || s.state == explai
 func (s *subject) scrub(text string) string { return s.config.Scrub(s.Planned, text) }
 
 // describe says why the run waits for an object: its own state, then that of its Pods. The text is masked.
-func (s *subject) describe() string {
+func (s *subject) describe() reasonText {
 	if s.freshness.err != nil {
-		return s.describeFailedRead(s.freshness.err)
+		return plainReason(s.describeFailedRead(s.freshness.err))
 	}
 	return s.describeLastState()
 }
@@ -86,15 +86,12 @@ func (s *subject) hasFault() bool {
 	if s.isStuck || s.podReason != "" || s.freshness.err != nil || s.failing.condition != "" {
 		return true
 	}
-	return s.latest != nil && (readiness.TroubleSuffix(s.latest) != "" || readiness.FindCondition(s.latest.Object, "ReplicaFailure").Status == "True")
+	return s.latest != nil && (readiness.IsTroubledPod(s.latest) || readiness.FindCondition(s.latest.Object, "ReplicaFailure").Status == "True")
 }
 
 // describeLastState is describe for the last state that the run has read.
-func (s *subject) describeLastState() string {
-	if s.podReason == "" {
-		return s.scrub(s.reason)
-	}
-	return s.scrub(strings.TrimSuffix(s.reason, readiness.TroubleSuffix(s.latest)) + "; " + s.podReason)
+func (s *subject) describeLastState() reasonText {
+	return s.scrubReason(s.reason.withTrouble(s.podReason))
 }
 
 // decide returns the verdict on a state of the object.
@@ -211,11 +208,10 @@ func (s *subject) describeDeletion(u *unstructured.Unstructured) string {
 
 // describeFailure returns the report for a subject that is explaining.
 func (s *subject) describeFailure(c cause.Cause) Report {
-	failed := Report{Type: Failed, Reason: s.failure, Details: c.Details}
-	own := s.failure
+	failed := Report{Type: Failed, Reason: s.failure.whole, Details: c.Details}
+	own := s.failure.whole
 	if c.IsKnown() { // it replaces the trouble that the wait has seen
-		own = strings.TrimSuffix(strings.TrimSuffix(own, s.scrub(s.podReason)), "; ")
-		own = strings.TrimSuffix(own, s.scrub(readiness.TroubleSuffix(s.latest)))
+		own = s.failure.own
 		failed.Reason = own + "; " + c.Headline
 		failed.Details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
 	}

@@ -49,7 +49,7 @@ func (t *step) noteRead(s *subject) {
 	wasUnknown := s.freshness.err != nil
 	s.freshness = freshness{seenAt: t.now}
 	if wasUnknown {
-		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
+		t.report(s, Report{Type: Waiting, Reason: s.describe().whole, Live: s.latest})
 	}
 }
 
@@ -57,7 +57,7 @@ func (t *step) noteFailedRead(s *subject, read Unreadable) {
 	wasKnown := s.freshness.err == nil
 	s.freshness.err = read.Err
 	if wasKnown {
-		t.report(s, Report{Type: Waiting, Reason: s.describe(), Live: s.latest})
+		t.report(s, Report{Type: Waiting, Reason: s.describe().whole, Live: s.latest})
 	}
 	if !read.IsDenied {
 		return
@@ -65,13 +65,13 @@ func (t *step) noteFailedRead(s *subject, read Unreadable) {
 	s.freshness.deniedSince = cmp.Or(s.freshness.deniedSince, t.now)
 	denied := t.since(s.freshness.deniedSince)
 	if denied >= maxDenialTime || (s.IsOutside && denied >= maxOutsideDenialTime) {
-		t.failUnseen(s, s.describe(), errors.Join(ErrUnknown, read.Err))
+		t.failUnseen(s, s.describe().whole, errors.Join(ErrUnknown, read.Err))
 	}
 }
 
 // failAtLimit ends a wait whose time is up. If the object can't be read, reason is about an earlier state, so the
 // result is unknown.
-func (t *step) failAtLimit(s *subject, reason string) {
+func (t *step) failAtLimit(s *subject, reason reasonText) {
 	readErr := s.freshness.findError(t.now)
 	if readErr == nil {
 		t.failWithCause(s, reason)

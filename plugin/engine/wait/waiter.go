@@ -69,7 +69,7 @@ func (w *Waiter) Describe(id ID) (reason string, live *unstructured.Unstructured
 	case s == nil:
 		return "", nil
 	case s.isOpen():
-		return s.describe(), s.latest
+		return s.describe().whole, s.latest
 	case s.watch != nil && s.watch.instability.exists():
 		return s.scrub(s.watch.instability.describe()), s.latest
 	}

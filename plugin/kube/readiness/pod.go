@@ -11,7 +11,7 @@ import (
 // without a node may still get one.
 func podRule(live *unstructured.Unstructured) Verdict {
 	if podPhase(live) == "Failed" {
-		return failed("the Pod has failed" + TroubleSuffix(live))
+		return failed("the Pod has failed").withTrouble(live)
 	}
 	result, err := status.Compute(live)
 	if err != nil {
@@ -21,20 +21,32 @@ func podRule(live *unstructured.Unstructured) Verdict {
 	case result.Status == status.CurrentStatus:
 		return Verdict{State: Ready}
 	case result.Status == status.FailedStatus && FindCondition(live.Object, "PodScheduled").Status != "False":
-		return failed(result.Message + TroubleSuffix(live))
+		return failed(result.Message).withTrouble(live)
 	default:
-		return waiting(result.Message + TroubleSuffix(live))
+		return waiting(result.Message).withTrouble(live)
 	}
 }
 
-// TroubleSuffix is the end of the reason in the verdict on a bare Pod. It may be empty.
-func TroubleSuffix(live *unstructured.Unstructured) string {
+// withTrouble adds the trouble of a bare Pod to the reason.
+func (v Verdict) withTrouble(live *unstructured.Unstructured) Verdict {
+	trouble := describeTrouble(live)
+	if trouble != "" {
+		v.OwnReason = v.Reason
+		v.Reason += ": " + trouble
+	}
+	return v
+}
+
+// IsTroubledPod reports whether an object is a bare Pod with more trouble than an ordinary start has.
+func IsTroubledPod(live *unstructured.Unstructured) bool { return describeTrouble(live) != "" }
+
+func describeTrouble(live *unstructured.Unstructured) string {
 	if !isBarePod(live) {
 		return ""
 	}
 	t := JudgePod(Pod{Unstructured: live})
 	if t.Reason != "" && !t.IsOrdinary() {
-		return ": " + t.Reason
+		return t.Reason
 	}
 	return ""
 }
@@ -55,9 +67,9 @@ func PodHasRun(live *unstructured.Unstructured) (Verdict, bool) {
 	case "Succeeded":
 		return Verdict{State: Ready}, true
 	case "Failed":
-		return failed("the Pod has failed" + TroubleSuffix(live)), true
+		return failed("the Pod has failed").withTrouble(live), true
 	default:
-		return waiting("the Pod has not succeeded yet" + TroubleSuffix(live)), true
+		return waiting("the Pod has not succeeded yet").withTrouble(live), true
 	}
 }
 

@@ -23,6 +23,8 @@ type Verdict struct {
 	State State
 	// Reason explains why the object isn't ready; empty for a ready object.
 	Reason string
+	// OwnReason is Reason without the trouble of a bare Pod at its end. It is empty if Reason has no such end.
+	OwnReason string
 	// Note is a warning about an object that counts as ready.
 	Note string
 	// Unblock lets dependants start although the object is still waited for. The user's rules and the

@@ -171,21 +171,21 @@ func TestOf(t *testing.T) {
 		"Pod succeeded": {pod + "status: {phase: Succeeded}", ready("")},
 		"Pod failed": {
 			pod + "status: {phase: Failed, containerStatuses: [{name: m, state: {terminated: {exitCode: 3}}}]}",
-			failed("the Pod has failed: container m: exit code 3"),
+			Verdict{State: Failed, Reason: "the Pod has failed: container m: exit code 3", OwnReason: "the Pod has failed"},
 		},
 		"Pod pulling": {
 			pod + "status: {phase: Pending, initContainerStatuses: [{name: i, state: {terminated: {exitCode: 0}}}], " +
 				"containerStatuses: [{name: m, state: {waiting: {reason: ImagePullBackOff}}}]}",
-			waiting("Pod is in the Pending phase: container m: ImagePullBackOff"),
+			Verdict{State: Waiting, Reason: "Pod is in the Pending phase: container m: ImagePullBackOff", OwnReason: "Pod is in the Pending phase"},
 		},
 		"Pod crashing": {
 			pod + "status: {phase: Running, containerStatuses: [{name: m, restartCount: 2, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1, reason: Error}}}]}",
-			failed("Containers in CrashLoop state: m: container m: CrashLoopBackOff, last exit code 1"),
+			Verdict{State: Failed, Reason: "Containers in CrashLoop state: m: container m: CrashLoopBackOff, last exit code 1", OwnReason: "Containers in CrashLoop state: m"},
 		},
 		"Pod without a node": {
 			"apiVersion: v1\nkind: Pod\nmetadata: {name: a, namespace: x, creationTimestamp: \"2020-01-01T00:00:00Z\"}\n" +
 				"status: {phase: Pending, conditions: [{type: PodScheduled, status: \"False\", reason: Unschedulable, message: no room}]}",
-			waiting("Pod could not be scheduled: Unschedulable: no room"),
+			Verdict{State: Waiting, Reason: "Pod could not be scheduled: Unschedulable: no room", OwnReason: "Pod could not be scheduled"},
 		},
 		"Pod of an unknown phase": {pod + "status: {phase: Odd}", waiting("its phase is not known")},
 
