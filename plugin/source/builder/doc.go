@@ -27,7 +27,7 @@
 //     unchanged release keeps the mode of its last apply, see History.
 //   - A manifest builds completely or fails. A manifest without objects fails too,
 //     unless AllowEmpty is set: an empty build followed by a prune would delete
-//     everything. With Builder.MaySkip, a manifest that no other one needs stays unbuilt.
+//     everything. With Builder.MaySkip, a source that affects no other manifest stays unbuilt.
 //   - Objects keep the order of their source. A helmfile's releases follow those that they need.
 //   - A hook for a deletion, a rollback, a failure or a test isn't among the objects, unless
 //     Builder.HelmUpgrade is set.
