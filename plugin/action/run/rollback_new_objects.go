@@ -41,7 +41,7 @@ func (conn *connection) findForbiddenDeletions(ctx context.Context, deletions []
 func (r *Rollback) refuseIncomplete() error {
 	restoration := r.current.restoration
 	var all []error
-	if refs := restoration.ListUnrestored(); len(refs) > 0 && len(r.Plan().Omitted) == 0 {
+	if refs := restoration.ListUnrestored(r.Plan(), r.options.Plan.Only); len(refs) > 0 {
 		all = append(all, fmt.Errorf("these objects don't return to %s: %s", r.current.describeDestination(), wording.List(refs, maxRefusals)))
 	}
 	if running := restoration.ListRunningJobs(); len(running) > 0 && (r.own.DeletesNew || r.options.Plan.Prune) {

@@ -21,6 +21,7 @@
 //	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go, rotations_keep.go
 //	destinations, plan ─ NewObjects ─► the later objects that stay        new_objects.go
 //	plan ─ Announce, Check ─► notes and refusals of the command           review.go
+//	plan ─ ListUnrestored ─► the selected objects that can't return       unrestored.go
 //	plan ─ Start.Review, Start.Report ─► the changes that --atomic keeps  start_review.go
 //	applied plan ─ ListRemaining ─► the objects that still differ         remaining.go
 //

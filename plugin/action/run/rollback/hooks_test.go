@@ -6,6 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -32,6 +34,6 @@ func TestHookWithoutStoredContentIsNamed(t *testing.T) {
 		destination.Record.Renderings = render(host, "second migration")
 		destination.AddUnstoredHooks(&history.History{Manifest: "m"})
 		r := destination.Restore(map[object.Ref]Live{ref: {Body: hook(host)}})
-		assert.Equal(t, want, r.ListUnrestored(), host)
+		assert.Equal(t, want, r.ListUnrestored(&plan.Plan{}, report.Selection{}), host)
 	}
 }

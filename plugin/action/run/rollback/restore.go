@@ -155,9 +155,6 @@ func (r *Restoration) leaveUndone(ref object.Ref, reason string) {
 	r.undone = append(r.undone, ref)
 }
 
-// ListUnrestored returns the objects that stay different from the destination, and may keep its Pods from working.
-func (r *Restoration) ListUnrestored() []object.Ref { return r.undone }
-
 // LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
 // whether the plan has any.
 func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {

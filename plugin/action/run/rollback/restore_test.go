@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -135,7 +136,7 @@ func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
 	}
 	assert.Equal(t, []string{"own", "left-over"}, got)
 	assert.Equal(t, []object.Ref{then[2].Key.Ref(), then[3].Key.Ref()}, r.Kept)
-	assert.Equal(t, []object.Ref{then[3].Key.Ref()}, r.ListUnrestored())
+	assert.Equal(t, []object.Ref{then[3].Key.Ref()}, r.ListUnrestored(&plan.Plan{}, report.Selection{}))
 	assert.NoError(t, r.Check(&plan.Plan{}, true), "a lost object doesn't stop the others")
 }
 
