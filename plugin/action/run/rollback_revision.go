@@ -224,6 +224,7 @@ func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	it.Revision.Leftover = append(it.Revision.Leftover, to.Leftover...)
 	it.Revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
 	it.Revision.Settings.DeleteHooks = to.Settings.DeleteHooks
+	it.Revision.Settings.Hooks = p.restoration.DescribeHooks(compared.Plan, m.Name)
 	it.Revision.Settings.Rules = to.Settings.Rules
 	it.Revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
 	it.Revision.Settings.FileImages = to.Settings.FileImages

@@ -64,8 +64,8 @@ func (h *History) findExposedHooks(hasher mask.Hasher) (all []Exposure) {
 	current := h.FindLastingHooks(last.Number)
 	isRestorable := sets.New[string]()
 	for _, r := range h.listRestorableRevisions() {
-		for _, hook := range h.FindLastingHooks(r.Number) {
-			isRestorable.Insert(hook.ContentHash)
+		for _, contents := range h.FindLastingHooks(r.Number) {
+			isRestorable.Insert(contents[0].ContentHash)
 		}
 	}
 	for _, r := range h.Revisions {
@@ -75,10 +75,13 @@ func (h *History) findExposedHooks(hasher mask.Hasher) (all []Exposure) {
 				continue
 			}
 			found := Exposure{Ref: hook.Ref, IsHook: true, hide: func() {
-				r.Settings.Hooks[i] = Hook{Ref: hook.Ref, ContentHash: hook.ContentHash, Body: hidden.Body, Hidden: hidden.Hidden, Outlines: hidden.Outlines}
+				stored := &r.Settings.Hooks[i]
+				stored.Body = hidden.Body
+				stored.Hidden = hidden.Hidden
+				stored.Outlines = hidden.Outlines
 			}}
 			if isRestorable.Has(hook.ContentHash) {
-				found.Needed = selectLost(values, hidden, current[hook.Ref].Entry(h.Manifest), hasher)
+				found.Needed = selectLost(values, hidden, current.Intended(hook.Ref).Entry(h.Manifest), hasher)
 			}
 			all = append(all, found)
 		}

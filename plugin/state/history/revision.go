@@ -164,7 +164,7 @@ type Settings struct {
 	CommitTime time.Time `json:"commitTime,omitzero"`
 	// Replaced are the objects that the run has deleted and created again. A rollback may replace them too.
 	Replaced []object.Ref `json:"replaced,omitempty"`
-	// Hooks are those that the run had to run.
+	// Hooks are those that the run had to run. A rollback lists the objects of hooks that it leaves or restores.
 	Hooks []Hook `json:"hooks,omitempty"`
 	// RanBefore has the marks of the entries, see state.Entry, by Ref.String. It is optional in format 5.
 	RanBefore map[string]string `json:"ranBefore,omitempty"`

@@ -29,13 +29,48 @@ func findHookChanges(past *history.History, number int) (changes []HookChange) {
 	earlier := past.FindLastingHooks(number)
 	later := past.FindLastingHooks(Timeline(past.Revisions).Current().Number)
 	for _, ref := range slices.SortedFunc(maps.Keys(later), object.CompareRefs) {
-		old := earlier[ref]
-		old.Ref = ref
-		if old.ContentHash != later[ref].ContentHash || old.ContentHash == history.UnknownContent {
-			changes = append(changes, HookChange{Earlier: old.Entry(past.Manifest), Later: later[ref].Entry(past.Manifest)})
+		old := earlier.Intended(ref)
+		differs := func(h history.Hook) bool { return !hasSameContent(old, h) }
+		i := slices.IndexFunc(later[ref], differs)
+		if i >= 0 && !slices.EqualFunc(earlier[ref], later[ref], hasSameContent) {
+			changes = append(changes, HookChange{Earlier: old.Entry(past.Manifest), Later: later[ref][i].Entry(past.Manifest)})
 		}
 	}
 	return changes
+}
+
+func hasSameContent(a, b history.Hook) bool {
+	return a.ContentHash == b.ContentHash && a.ContentHash != history.UnknownContent
+}
+
+// DescribeHooks returns the changed objects of a manifest's hooks, for the revision of the rollback. It lists the content
+// that each one has, and then the content that the plan restores. So it outlasts the revisions that the rollback undoes.
+func (r *Restoration) DescribeHooks(p *plan.Plan, manifest string) (hooks []history.Hook) {
+	planned := indexObjects(p)
+	read := sets.New[object.Ref]()
+	for _, h := range r.destination.listReadHooks() {
+		read.Insert(h.Later.Key.Ref())
+	}
+	for _, h := range r.destination.Hooks {
+		later := history.NewHook(h.Later)
+		ref := later.Ref
+		if h.Later.Key.Manifest != manifest {
+			continue
+		}
+		later.IsUncertain = true
+		if !read.Has(ref) { // otherwise the contents of all earlier revisions would pile up
+			hooks = append(hooks, later.WithoutContent())
+			continue
+		}
+		later.ContentHash = cmp.Or(later.ContentHash, history.UnknownContent)
+		hooks = append(hooks, later)
+		if o := planned[ref]; o != nil && (o.Op == plan.OpNone || o.Op.Writes()) {
+			restored := history.NewHook(h.Earlier)
+			restored.IsUncertain = slices.Contains(r.listKeptSecrets(), ref)
+			hooks = append(hooks, restored)
+		}
+	}
+	return hooks
 }
 
 // AddUnstoredHooks finds changes that no revision describes, since history.Hook is optional. It compares the hooks of the

@@ -37,3 +37,20 @@ func TestHookWithoutStoredContentIsNamed(t *testing.T) {
 		assert.Equal(t, want, r.ListUnrestored(&plan.Plan{}, report.Selection{}), host)
 	}
 }
+
+func TestRepeatedRollbackNamesAHookThatNoRevisionDescribes(t *testing.T) {
+	const reader = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: x}, " +
+		"spec: {template: {spec: {containers: [{envFrom: [configMapRef: {name: settings}]}]}}}}"
+	ref := object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "settings"}
+	destination := newDestination(entries(t, reader), entries(t, reader))
+	destination.Hooks = []HookChange{{Later: history.Hook{Ref: ref}.Entry("m")}}
+	left := destination.Restore(nil).DescribeHooks(&plan.Plan{}, "m")
+	past := &history.History{Manifest: "m", Revisions: []history.Revision{
+		{Number: 1, Result: history.Done},
+		{Number: 2, Result: history.Done},
+		{Number: 3, Result: history.Done, RollbackTo: 1, Settings: history.Settings{Hooks: left}},
+	}}
+	changes := findHookChanges(past, 1)
+	require.Len(t, changes, 1)
+	assert.Equal(t, ref, changes[0].Later.Key.Ref())
+}

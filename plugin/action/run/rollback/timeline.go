@@ -112,6 +112,6 @@ func (t Timeline) listReplacedAfter(number int) (refs []object.Ref) {
 // hasHooksAfter reports whether a run after a revision had hooks.
 func (t Timeline) hasHooksAfter(number int) bool {
 	return slices.ContainsFunc(t, func(r history.Revision) bool {
-		return r.Number > number && !r.Settings.IsRejected && len(r.Settings.Hooks) > 0
+		return r.Number > number && r.RollbackTo == 0 && !r.Settings.IsRejected && len(r.Settings.Hooks) > 0
 	})
 }
