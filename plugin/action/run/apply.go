@@ -134,19 +134,17 @@ func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.Chang
 
 // replacePlan returns nil if the run may continue with a second plan.
 func (a *Apply) replacePlan(ctx context.Context, w *writer, next *ReleasePlan, changed *records.ChangedError) error {
-	first := a.compared
-	since := preflight.ListDeployedSince(first.set.records, next.Plan)
+	first := a.pendingRun
+	since := preflight.ListDeployedSince(first.compared.set.records, next.Plan)
 	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
 		return err
 	}
-	accepted := append(a.ListWarnings(), a.facts.Consent.Checks...)
 	a.propose(ctx, next)
-	a.facts.Consent.Checks = accepted
-	wasShown := hasShownChanges(first.Plan, next.Plan, changed)
+	wasShown := hasShownChanges(first.Plan(), next.Plan, changed)
 	if !wasShown && a.own.Saved != nil {
 		a.facts.Known = append(a.facts.Known, a.own.Saved.describeOutdated("another run changed the record, so the planned changes differ")...)
 	}
-	if err := a.reviewAgain(ctx); err != nil {
+	if err := a.reviewAgain(ctx, first); err != nil {
 		return err
 	}
 	return w.acceptSecondPlan(ctx, &a.pendingRun, changed, wasShown)

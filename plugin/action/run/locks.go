@@ -189,14 +189,14 @@ func (w *writer) acceptSecondPlan(
 func replaceProposal(
 	ctx context.Context, p *pendingRun, planAgain func(context.Context) error, changed *records.ChangedError,
 ) (*plan.Plan, error) {
-	first := p.compared
+	first := *p
 	if err := planAgain(ctx); err != nil {
 		return nil, err
 	}
 	if !p.conn.targets.hasSameRecords(first.conn.targets) {
 		return nil, changed
 	}
-	return first.Plan, p.reviewAgain(ctx)
+	return first.Plan(), p.reviewAgain(ctx, first)
 }
 
 // expectWrites tells the records which of their objects a plan restarts or creates again. It may create a deleted

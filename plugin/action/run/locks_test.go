@@ -51,3 +51,37 @@ func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 		})
 	}
 }
+
+func TestSecondPlanKeepsTheAnswerOfTheUser(t *testing.T) {
+	newRun := func(warning string) pendingRun {
+		update := &plan.Object{Ref: object.Ref{Kind: "ConfigMap", Name: "a"}, Op: plan.OpUpdate}
+		p := &plan.Plan{FailOn: failon.Dangers(), Objects: []*plan.Object{update}}
+		danger := plan.Warning(warning, "a danger")
+		danger.IsDanger = true
+		p.Findings.Add(danger)
+		return newPendingRun(newBasePlan(p), Options{}, "Roll back")
+	}
+	for name, c := range map[string]struct {
+		second            string
+		isAsked, mayWrite bool
+	}{
+		"the accepted warning": {second: "missing-reference", isAsked: true, mayWrite: true},
+		"another warning":      {second: "pods-refused", isAsked: true},
+		"no question":          {second: "missing-reference"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newRun("missing-reference")
+			p.facts.Consent.WillAsk = c.isAsked
+			require.NoError(t, p.judge(t.Context()))
+			planAgain := func(context.Context) error {
+				p = newRun(c.second)
+				return nil
+			}
+			for range 2 { // a further lock may need a third plan
+				_, err := replaceProposal(t.Context(), &p, planAgain, &records.ChangedError{})
+				require.NoError(t, err)
+				require.Equal(t, c.mayWrite, p.mayWrite())
+			}
+		})
+	}
+}

@@ -140,8 +140,10 @@ func (p *pendingRun) gatherFacts(ctx context.Context) error {
 	return err
 }
 
-// reviewAgain is review for a second plan, under the locks.
-func (p *pendingRun) reviewAgain(ctx context.Context) error {
+// reviewAgain is review for a second plan, under the locks. The warnings that the user has accepted for the replaced run
+// stay accepted.
+func (p *pendingRun) reviewAgain(ctx context.Context, replaced pendingRun) error {
+	p.facts.Consent.Checks = slices.Concat(replaced.ListWarnings(), replaced.facts.Consent.Checks)
 	if err := p.compared.addEffects(ctx, p.finder, p.Plan()); err != nil {
 		return err
 	}
