@@ -79,7 +79,8 @@ func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History
 	objects := p.ListObjects(m.Name)
 	if workloads, number := rollback.FindRedeployed(past, objects, hasher); len(workloads) > 0 {
 		return plan.Warning(failon.TypeUndoneRollback,
-			"manifest %s: %s would again run as in revision %d, which was rolled back to revision %d. Revert that release, or deploy its fix",
+			"manifest %s: %s would again run as in revision %d, which was rolled back to revision %d. "+
+				"Revert that release, or accept this warning if the files fix it elsewhere",
 			m.Name, wording.List(workloads, maxRestoredImages), number, removed.RollbackTo), true
 	}
 	restored := removed.ListRestored(objects)
