@@ -39,7 +39,7 @@
 //	releases    the steps that concern the releases of charts
 //	helmcheck   decides what Helm will fail on, for HelmUpgrade
 //	hooks       runs the hooks of charts
-//	images      finds the deployed overrides of --image
+//	images      finds the deployed overrides of --image and --set
 //	filetest    runs the tests of a tazuna.yaml
 //	rollback    decides what objects return to
 //	unchanged   remembers the objects that an earlier run found unchanged
@@ -53,8 +53,8 @@
 //   - A run writes only while it holds the locks of its records. If another run has changed a record
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.
-//   - A run that creates, adopts or removes an object has rendered all charts of its file. Any other may use the
-//     records of the unselected charts instead (unselected_charts.go).
+//   - A run that creates, adopts or removes an object has built all manifests of its file. Any other may use the
+//     records of the unselected manifests instead (unselected.go).
 //   - Another run can stop an apply, but only while it waits for its objects (apply_interrupt.go).
 //   - The package prints nothing. Its facts are in the plan, in the calls of an Observer and in the Result.
 //   - A rollback only succeeds if a new comparison finds no difference.

@@ -65,7 +65,8 @@
 //   - Only Uninstall deletes a bound claim, and never one with a keep mark. Every stage passes a claimKeeper.
 //   - If no revision lists a kept claim, the annotations of the release identify it (unlisted_claims.go).
 //     Hooks and the claims of an operator don't get them. A template with "whenDeleted: Retain" removes them.
-//   - Package deletion keeps the Secrets of each action that leaves a bound claim behind. Uninstall deletes them with their last claim.
+//   - Package engine/plan/deletion keeps the Secrets of each action that leaves a bound claim behind.
+//     Uninstall deletes them with their last claim.
 //   - An upgrade keeps the claims and Secrets that only an installation renders.
 //   - The record is deleted last, after all objects are deleted.
 //   - An uninstall never deletes hooks, objects with shared ownership, or objects that a

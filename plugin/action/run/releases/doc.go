@@ -6,7 +6,9 @@
 //	hooks.go            which hooks run around the objects of a plan
 //	own_objects.go      the objects that lookup shows with Helm's marks
 //	outliving.go        the created Namespace and the CRDs of crds/
-//	known_failures.go   upgrades that must not start, and hook_rights.go for their exception
+//	hook_rights.go      whether a hook may delete an object
+//	hook_objects.go     the hooks of a plan in their order
+//	hook_history.go     those hooks and their lasting objects, for a revision
 //	hook_hashes.go      which hooks have changed since the last apply
 //	hook_diffs.go       the diffs of these hooks, and their masked copies in the record
 //	shared_objects.go   objects that are also hooks
