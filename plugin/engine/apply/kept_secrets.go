@@ -18,8 +18,8 @@ const markManager = "tazuna-kept"
 // markKeptSecrets must precede all deletions. If the run is killed later, only the marks show why the Secrets must stay.
 func (r *recorder) markKeptSecrets(ctx context.Context) error {
 	for _, m := range r.plan.Manifests {
-		err := cluster.ForEach(m.KeptSecrets.Secrets, func(_ int, secret plan.KeptSecret) error {
-			return r.writeMark(ctx, secret.Ref, plan.KeptMark{Manifest: m.Name, Claims: m.KeptSecrets.Claims, UID: secret.UID})
+		err := cluster.ForEach(m.KeptSecrets.ListMarked(), func(_ int, secret plan.KeptSecret) error {
+			return r.writeMark(ctx, secret.Ref, plan.KeptMark{Manifest: m.Name, Claims: secret.Claims, UID: secret.UID})
 		})
 		if err != nil {
 			return fmt.Errorf("mark the Secrets that stay with the PVCs of %s: %w", m.Name, err)

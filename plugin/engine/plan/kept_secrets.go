@@ -2,6 +2,7 @@ package plan
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -23,22 +24,26 @@ const (
 // KeptSecrets are the Secrets of one manifest that may have the passwords to PVCs without a workload. Package deletion
 // decides about them, and package apply writes their marks.
 type KeptSecrets struct {
-	// Secrets get a mark that names Claims, before the run writes any object.
+	// Secrets only stay for the PVCs. Note is the finding of the plan about them.
 	Secrets []KeptSecret
-	Claims  []object.Ref
-	// Note is the finding of the plan about them.
-	Note Finding
+	Note    Finding
+	// Desired are still in the files, and stay in the record. Their marks keep them when a later run would delete them.
+	Desired []KeptSecret
 	// Keys leave the record once all Users are deleted.
 	Keys  []state.Key
 	Users []object.Ref
-	// TakenBack are desired again. They lose their mark if the run succeeds.
+	// TakenBack are desired, and none of their PVCs lacks a workload. They lose their mark if the run succeeds.
 	TakenBack []object.Ref
 }
 
-// KeptSecret identifies a live Secret.
+// ListMarked returns the Secrets that get a mark before the run writes any object.
+func (k KeptSecrets) ListMarked() []KeptSecret { return slices.Concat(k.Secrets, k.Desired) }
+
+// KeptSecret is a live Secret, and the PVCs that its mark will name.
 type KeptSecret struct {
-	Ref object.Ref
-	UID types.UID
+	Ref    object.Ref
+	UID    types.UID
+	Claims []object.Ref
 }
 
 // KeptMark says for whom a Secret was kept.

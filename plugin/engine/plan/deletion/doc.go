@@ -22,7 +22,8 @@
 //
 // # Invariants
 //
-//   - A plan without deletions, replacements and changed Applications causes no request, unless it takes a Secret back.
+//   - A plan without deletions, replacements and changed Applications causes no request, unless a desired Secret has
+//     the mark of a kept one.
 //   - The error of each read reaches check.reportUnknown. A missing right gives "not checked", or a refusal
 //     if it hides claims. Any other error holds the deletions that depend on the read.
 //   - Without --prune-protected, no operation of a rollback deletes a claim.

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -45,63 +47,109 @@ func keepSecrets(ctx context.Context, c *check) {
 // keepSecrets decides for one manifest, and returns the deletions that must leave the plan.
 func (f *claimFates) keepSecrets(ctx context.Context, m *plan.Manifest, departing []*plan.Object) (spared []*plan.Object) {
 	kept := &m.KeptSecrets
-	claims := sets.New[object.Ref]()
+	left := f.listDepartingClaims(ctx, m)
 	for _, o := range departing {
-		left := f.listLeftBehind(ctx, o)
-		claims.Insert(left...)
-		if len(left) > 0 && o.UID != "" {
+		claims := f.listLeftBehind(ctx, o)
+		left = append(left, claims...)
+		if len(claims) > 0 && o.UID != "" && o.Ref.GroupKind() != kinds.PersistentVolumeClaim {
 			kept.Users = append(kept.Users, o.Ref)
 		}
 	}
-	isLeaving := len(claims) > 0
-	secrets := map[object.Ref]plan.KeptSecret{}
+	left = sortClaims(left)
 	for _, o := range slice.Filter(departing, f.mayHavePassword) {
-		earlier := slice.Filter(readKeptClaims(o.Live, m.Name), func(claim object.Ref) bool { return f.stays(ctx, claim) })
-		if !isLeaving && len(earlier) == 0 {
-			continue
+		secret := f.newKeptSecret(ctx, m, o.Ref, o.Live, left)
+		if len(secret.Claims) > 0 {
+			spared = append(spared, o)
+			kept.Secrets = append(kept.Secrets, secret)
+			kept.Keys = append(kept.Keys, o.Key)
 		}
-		claims.Insert(earlier...)
-		spared = append(spared, o)
-		secrets[o.Ref] = plan.KeptSecret{Ref: o.Ref, UID: o.UID}
-		kept.Keys = append(kept.Keys, o.Key)
 	}
-	if isLeaving {
-		maps.Copy(secrets, f.findOtherSecrets(ctx, m, departing, claims))
+	if len(left) > 0 {
+		for _, other := range f.findOtherSecrets(ctx, m, departing, left) {
+			kept.Secrets = append(kept.Secrets, f.newKeptSecret(ctx, m, other.ref, other.Object, left))
+		}
 	}
-	if len(secrets) == 0 {
-		return nil
+	f.markDesiredSecrets(ctx, m, left)
+	if len(kept.Secrets) > 0 {
+		slices.SortFunc(kept.Secrets, func(a, b plan.KeptSecret) int { return object.CompareRefs(a.Ref, b.Ref) })
+		kept.Note = f.describeKept(m)
+		f.plan.Findings.Add(kept.Note)
 	}
-	for _, ref := range slices.SortedFunc(maps.Keys(secrets), object.CompareRefs) {
-		kept.Secrets = append(kept.Secrets, secrets[ref])
-	}
-	all := slices.SortedFunc(maps.Keys(claims), object.CompareRefs)
-	kept.Claims = all[:min(len(all), maxMarkedClaims)]
-	kept.Note = f.describeKept(m, all)
-	f.plan.Findings.Add(kept.Note)
 	return spared
 }
 
-func readKeptClaims(secret map[string]any, manifest string) []object.Ref {
+// newKeptSecret adds PVCs to those that a live Secret was kept for, and that still stay.
+func (f *claimFates) newKeptSecret(
+	ctx context.Context, m *plan.Manifest, ref object.Ref, live map[string]any, added []object.Ref,
+) plan.KeptSecret {
+	claims := sortClaims(slices.Concat(added, f.listMarkedClaims(ctx, m.Name, live)))
+	return plan.KeptSecret{
+		Ref:    ref,
+		UID:    types.UID(fields.TextAt(live, "metadata", "uid")),
+		Claims: claims[:min(len(claims), maxMarkedClaims)],
+	}
+}
+
+func sortClaims(claims []object.Ref) []object.Ref {
+	return slices.Compact(slices.SortedFunc(slices.Values(claims), object.CompareRefs))
+}
+
+// markDesiredSecrets covers the Secrets that leave the files later than the workload. That later run can't see the
+// workload any more. A PVC that another workload of the manifest uses needs no mark until that one leaves.
+func (f *claimFates) markDesiredSecrets(ctx context.Context, m *plan.Manifest, left []object.Ref) {
+	unused := slice.Reject(left, func(claim object.Ref) bool { return f.isUsed(m.Name, claim) })
+	if len(unused) == 0 {
+		return
+	}
+	kept := &m.KeptSecrets
+	for _, o := range slices.Concat(f.plan.Objects, f.plan.Omitted) {
+		isDesired := o.Manifest == m.Name && o.Live != nil && !o.IsRemovedFromFiles()
+		if isDesired && mayOpenData(o.Ref, o.Desired.Body) && isOwn(m, o) && !hasSecret(kept.Secrets, o.Ref) {
+			kept.Desired = append(kept.Desired, f.newKeptSecret(ctx, m, o.Ref, o.Live, unused))
+		}
+	}
+}
+
+// isOwn reports whether a desired object is in the record, or the run puts it there.
+func isOwn(m *plan.Manifest, o *plan.Object) bool {
+	return !o.Strategy.Exists && (isRecorded(m, o.Ref) || o.Op == plan.OpNone || o.Op.Writes())
+}
+
+func isRecorded(m *plan.Manifest, ref object.Ref) bool {
+	if m.Record == nil {
+		return false
+	}
+	_, isFound := m.Record.Find(ref)
+	return isFound
+}
+
+func hasSecret(secrets []plan.KeptSecret, ref object.Ref) bool {
+	return slices.ContainsFunc(secrets, func(s plan.KeptSecret) bool { return s.Ref == ref })
+}
+
+// listMarkedClaims returns the PVCs that a Secret was kept for, unless they are known to be deleted.
+func (f *claimFates) listMarkedClaims(ctx context.Context, manifest string, secret map[string]any) []object.Ref {
 	if !plan.IsKeptFor(secret, manifest) {
 		return nil
 	}
-	return plan.ReadKeptMark(secret).Claims
+	return slice.Filter(plan.ReadKeptMark(secret).Claims, func(claim object.Ref) bool { return f.stays(ctx, claim) })
 }
 
 // mayHavePassword reports whether an operation deletes a Secret that could stay, and that the data may need.
 func (f *claimFates) mayHavePassword(o *plan.Object) bool {
+	return o.Op == plan.OpDelete && mayOpenData(o.Ref, o.Live) && !f.deletedNamespaces[o.Ref.Namespace]
+}
+
+func mayOpenData(ref object.Ref, body map[string]any) bool {
 	opensNoData := []corev1.SecretType{corev1.SecretTypeDockerConfigJson, corev1.SecretTypeDockercfg, corev1.SecretTypeServiceAccountToken}
-	return o.Op == plan.OpDelete &&
-		o.Ref.GroupKind() == kinds.Secret &&
-		!f.deletedNamespaces[o.Ref.Namespace] &&
-		!slices.Contains(opensNoData, corev1.SecretType(fields.TextAt(o.Live, "type")))
+	return ref.GroupKind() == kinds.Secret && !slices.Contains(opensNoData, corev1.SecretType(fields.TextAt(body, "type")))
 }
 
 // findOtherSecrets returns the Secrets of a manifest that stay anyway, and that its files don't have as objects. Those
 // of hooks and those with a keep mark are examples. It looks in the namespaces of the PVCs.
 func (f *claimFates) findOtherSecrets(
-	ctx context.Context, m *plan.Manifest, departing []*plan.Object, claims sets.Set[object.Ref],
-) map[object.Ref]plan.KeptSecret {
+	ctx context.Context, m *plan.Manifest, departing []*plan.Object, claims []object.Ref,
+) (found []member) {
 	decided := sets.New[object.Ref]()
 	for _, o := range f.Desired {
 		decided.Insert(o.Ref())
@@ -115,10 +163,9 @@ func (f *claimFates) findOtherSecrets(
 		decided.Insert(o.Ref)
 	}
 	namespaces := sets.New[string]()
-	for claim := range claims {
+	for _, claim := range claims {
 		namespaces.Insert(claim.Namespace)
 	}
-	found := map[object.Ref]plan.KeptSecret{}
 	for _, namespace := range sets.List(namespaces) {
 		all, err := f.list(ctx, kinds.Secret, namespace)
 		if err != nil { // they stay without the mark
@@ -127,7 +174,7 @@ func (f *claimFates) findOtherSecrets(
 		}
 		for _, secret := range all {
 			if !decided.Has(secret.ref) && secret.GetDeletionTimestamp() == nil && f.hasWritten(m, secret) {
-				found[secret.ref] = plan.KeptSecret{Ref: secret.ref, UID: secret.GetUID()}
+				found = append(found, secret)
 			}
 		}
 	}
@@ -155,11 +202,8 @@ func (c *check) isKeptSecret(secret member) bool {
 	return slices.ContainsFunc(c.plan.Manifests, func(m plan.Manifest) bool { return plan.IsKeptFor(secret.Object, m.Name) })
 }
 
-func (c *check) describeKept(m *plan.Manifest, claims []object.Ref) plan.Finding {
-	var secrets []object.Ref
-	for _, secret := range m.KeptSecrets.Secrets {
-		secrets = append(secrets, secret.Ref)
-	}
+func (c *check) describeKept(m *plan.Manifest) plan.Finding {
+	secrets, claims := listRefs(m.KeptSecrets.Secrets)
 	text := "the run keeps " + describeRefs("Secret", secrets) + " for the data in " + describeRefs("PVC", claims) +
 		". The next installation of " + m.Name + " uses them"
 	isRefused := func(o *plan.Object) bool { return o.Op.IsRefusal() && slices.Contains(m.KeptSecrets.Users, o.Ref) }
@@ -167,6 +211,15 @@ func (c *check) describeKept(m *plan.Manifest, claims []object.Ref) plan.Finding
 		text += ". To delete them with the data: " + c.spellDeletions(m.Name, slices.Concat(claims, secrets))
 	}
 	return plan.Caution(plan.TypeDeletion, "%s", text).In(m.Name).About(slices.Concat(secrets, claims)...)
+}
+
+func listRefs(kept []plan.KeptSecret) (secrets, claims []object.Ref) {
+	all := sets.New[object.Ref]()
+	for _, secret := range kept {
+		secrets = append(secrets, secret.Ref)
+		all.Insert(secret.Claims...)
+	}
+	return secrets, sortClaims(all.UnsortedList())
 }
 
 // describeRefs returns a text such as "PVCs shop/a, shop/b".
@@ -199,28 +252,40 @@ func (c *check) spellDeletions(manifest string, refs []object.Ref) string {
 	return strings.Join(commands, "; ")
 }
 
-// takeBackSecrets finds the desired Secrets that an earlier run has kept for their manifest.
+// takeBackSecrets finds the desired Secrets whose marks are no longer needed, since each of their PVCs is deleted or
+// has a workload again.
 func takeBackSecrets(ctx context.Context, c *check) {
+	readFates := sync.OnceValue(func() *claimFates { return newClaimFates(c) })
 	for _, o := range c.plan.Objects {
 		if o.IsRemovedFromFiles() || o.Ref.GroupKind() != kinds.Secret || !plan.IsKeptFor(o.Live, o.Manifest) {
 			continue
 		}
 		i := slices.IndexFunc(c.plan.Manifests, func(m plan.Manifest) bool { return m.Name == o.Manifest })
-		kept := &c.plan.Manifests[i].KeptSecrets
-		if o.Ownership.IsReturned || slices.ContainsFunc(kept.Secrets, func(s plan.KeptSecret) bool { return s.Ref == o.Ref }) {
+		m := &c.plan.Manifests[i]
+		if o.Ownership.IsReturned || hasSecret(m.KeptSecrets.ListMarked(), o.Ref) {
 			continue
 		}
-		kept.TakenBack = append(kept.TakenBack, o.Ref)
-		c.NoteFoundClaims(ctx, c.plan, o)
+		fates := readFates()
+		claims := fates.listMarkedClaims(ctx, m.Name, o.Live)
+		needsMark := slices.ContainsFunc(claims, func(claim object.Ref) bool { return !fates.isUsed(m.Name, claim) })
+		if !needsMark {
+			m.KeptSecrets.TakenBack = append(m.KeptSecrets.TakenBack, o.Ref)
+		}
+		if !needsMark || !isRecorded(m, o.Ref) {
+			noteFoundClaims(c.plan, m.Name, claims)
+		}
 	}
 }
 
 // NoteFoundClaims names the PVCs that a Secret was kept for, unless they are known to be deleted.
 func (g Gate) NoteFoundClaims(ctx context.Context, run *plan.Plan, secret *plan.Object) {
 	fates := newClaimFates(newCheck(ctx, g, &plan.Plan{}))
-	claims := slice.Filter(readKeptClaims(secret.Live, secret.Manifest), func(claim object.Ref) bool { return fates.stays(ctx, claim) })
+	noteFoundClaims(run, secret.Manifest, fates.listMarkedClaims(ctx, secret.Manifest, secret.Live))
+}
+
+func noteFoundClaims(run *plan.Plan, manifest string, claims []object.Ref) {
 	if len(claims) > 0 {
 		run.Findings.Add(plan.Caution(plan.TypeOwnership, "found %s of an earlier installation, so %s takes its Secrets back",
-			describeRefs("PVC", claims), secret.Manifest).In(secret.Manifest).About(claims...))
+			describeRefs("PVC", claims), manifest).In(manifest).About(claims...))
 	}
 }

@@ -7,9 +7,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // claimFates tells which PVCs outlive one state of a plan.
@@ -19,7 +21,14 @@ type claimFates struct {
 	deletedNamespaces map[string]bool
 	// writers has the desired workloads that write to each PVC.
 	writers map[object.Ref][]*plan.Object
+	// used has the PVCs of the desired workloads, and the prefixes of those that StatefulSets create.
+	used    sets.Set[usedClaim]
 	indexes map[string]*claimIndex
+}
+
+type usedClaim struct {
+	manifest, namespace, name string
+	isPrefix                  bool
 }
 
 // claimIndex has the PVCs of one namespace.
@@ -35,17 +44,36 @@ func newClaimFates(c *check) *claimFates {
 		lost:              sets.New[object.Ref](),
 		deletedNamespaces: findDeletedNamespaces(c.plan),
 		writers:           map[object.Ref][]*plan.Object{},
+		used:              sets.New[usedClaim](),
 		indexes:           map[string]*claimIndex{},
 	}
 	for _, o := range c.plan.Objects {
 		f.lost.Insert(o.ListLostClaims()...)
 		if isServer(o.Ref) && !o.IsRemovedFromFiles() {
-			for _, claim := range kinds.ListWrittenClaims(o.Ref, o.Desired.Body) {
-				f.writers[claim] = append(f.writers[claim], o)
-			}
+			f.addWorkload(o)
 		}
 	}
 	return f
+}
+
+func (f *claimFates) addWorkload(o *plan.Object) {
+	for _, claim := range kinds.ListWrittenClaims(o.Ref, o.Desired.Body) {
+		f.writers[claim] = append(f.writers[claim], o)
+	}
+	for _, use := range kinds.ListClaimUses(o.Ref, o.Desired.Body) {
+		f.used.Insert(usedClaim{manifest: o.Manifest, namespace: o.Ref.Namespace, name: use.Name})
+	}
+	for _, prefix := range kinds.ListClaimPrefixes(o.Desired.Body) {
+		f.used.Insert(usedClaim{manifest: o.Manifest, namespace: o.Ref.Namespace, name: prefix, isPrefix: true})
+	}
+}
+
+// isUsed reports whether a PVC belongs to a desired workload of a manifest. A StatefulSet may have too few replicas for it.
+func (f *claimFates) isUsed(manifest string, claim object.Ref) bool {
+	return f.used.HasAny(
+		usedClaim{manifest: manifest, namespace: claim.Namespace, name: claim.Name},
+		usedClaim{manifest: manifest, namespace: claim.Namespace, name: kinds.TrimOrdinal(claim.Name), isPrefix: true},
+	)
 }
 
 func isServer(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
@@ -98,6 +126,28 @@ func (f *claimFates) listLeftBehind(ctx context.Context, o *plan.Object) (claims
 		}
 	}
 	return claims
+}
+
+// listDepartingClaims returns the PVCs that have left the files of a manifest, and that a guard or a keep mark retains.
+// Their users may be Jobs, or outside the manifest.
+func (f *claimFates) listDepartingClaims(ctx context.Context, m *plan.Manifest) []object.Ref {
+	var claims []object.Ref
+	for _, o := range slices.Concat(f.plan.Objects, f.leftOver) {
+		if o.Manifest == m.Name && o.IsRemovedFromFiles() && o.Ref.GroupKind() == kinds.PersistentVolumeClaim {
+			claims = append(claims, o.Ref)
+		}
+	}
+	for _, key := range m.Gone {
+		if key.Ref().GroupKind() == kinds.PersistentVolumeClaim && f.hasKeepMark(ctx, key.Ref()) {
+			claims = append(claims, key.Ref())
+		}
+	}
+	return slice.Filter(claims, func(claim object.Ref) bool { return f.stays(ctx, claim) && !f.isUsed(m.Name, claim) })
+}
+
+func (f *claimFates) hasKeepMark(ctx context.Context, ref object.Ref) bool {
+	claim, exists := f.index(ctx, ref.Namespace).byName[ref.Name]
+	return exists && prune.HasKeepMark(claim.Object)
 }
 
 // isPassedOn reports whether a workload only gets another name. An earlier run may have created its successor.
