@@ -48,16 +48,28 @@ func keepSecrets(ctx context.Context, c *check) {
 func (f *claimFates) keepSecrets(ctx context.Context, m *plan.Manifest, departing []*plan.Object) (spared []*plan.Object) {
 	kept := &m.KeptSecrets
 	left := f.listDepartingClaims(ctx, m)
+	var passedOn []object.Ref
 	for _, o := range departing {
-		claims := f.listLeftBehind(ctx, o)
-		left = append(left, claims...)
+		claims := f.listStayingClaims(ctx, o)
+		for _, claim := range claims {
+			if f.isPassedOn(claim, o) {
+				passedOn = append(passedOn, claim)
+			} else {
+				left = append(left, claim)
+			}
+		}
 		if len(claims) > 0 && o.UID != "" && o.Ref.GroupKind() != kinds.PersistentVolumeClaim {
 			kept.Users = append(kept.Users, o.Ref)
 		}
 	}
 	left = sortClaims(left)
+	readRename := sync.OnceValue(func() rename { return f.newRename(m.Name, departing) })
 	for _, o := range slice.Filter(departing, f.mayHavePassword) {
-		secret := f.newKeptSecret(ctx, m, o.Ref, o.Live, left)
+		claims := left
+		if len(passedOn) > 0 && readRename().losesValues(o) {
+			claims = slices.Concat(left, passedOn)
+		}
+		secret := f.newKeptSecret(ctx, m, o.Ref, o.Live, claims)
 		if len(secret.Claims) > 0 {
 			spared = append(spared, o)
 			kept.Secrets = append(kept.Secrets, secret)
@@ -202,13 +214,22 @@ func (c *check) isKeptSecret(secret member) bool {
 	return slices.ContainsFunc(c.plan.Manifests, func(m plan.Manifest) bool { return plan.IsKeptFor(secret.Object, m.Name) })
 }
 
-func (c *check) describeKept(m *plan.Manifest) plan.Finding {
+func (f *claimFates) describeKept(m *plan.Manifest) plan.Finding {
 	secrets, claims := listRefs(m.KeptSecrets.Secrets)
-	text := "the run keeps " + describeRefs("Secret", secrets) + " for the data in " + describeRefs("PVC", claims) +
-		". The next installation of " + m.Name + " uses them"
+	text := "the run keeps " + describeRefs("Secret", secrets) + " for the data in " + describeRefs("PVC", claims)
+	hasUsedClaim := func(secret plan.KeptSecret) bool {
+		return slices.ContainsFunc(secret.Claims, func(claim object.Ref) bool { return f.isUsed(m.Name, claim) })
+	}
+	idleSecrets, idleClaims := listRefs(slice.Reject(m.KeptSecrets.Secrets, hasUsedClaim))
+	if len(idleSecrets) > 0 {
+		text += ". The next installation of " + m.Name + " uses them"
+	}
 	isRefused := func(o *plan.Object) bool { return o.Op.IsRefusal() && slices.Contains(m.KeptSecrets.Users, o.Ref) }
-	if !slices.ContainsFunc(c.plan.Objects, isRefused) { // a PVC in use can't be deleted
-		text += ". To delete them with the data: " + c.spellDeletions(m.Name, slices.Concat(claims, secrets))
+	if len(idleSecrets) > 0 && !slices.ContainsFunc(f.plan.Objects, isRefused) { // a PVC in use can't be deleted
+		text += ". To delete them with the data: " + f.spellDeletions(m.Name, slices.Concat(idleClaims, idleSecrets))
+	}
+	if replaced, _ := listRefs(slice.Filter(m.KeptSecrets.Secrets, hasUsedClaim)); len(replaced) > 0 {
+		text += ". Another workload uses that data, and may need the old values. If it doesn't: " + f.spellDeletions(m.Name, replaced)
 	}
 	return plan.Caution(plan.TypeDeletion, "%s", text).In(m.Name).About(slices.Concat(secrets, claims)...)
 }

@@ -109,8 +109,8 @@ func (f *claimFates) stays(ctx context.Context, ref object.Ref) bool {
 	return !f.lost.Has(ref) || (f.SparesClaim != nil && f.SparesClaim(claim.Object))
 }
 
-// listLeftBehind returns the PVCs that stay without an object which has left the files.
-func (f *claimFates) listLeftBehind(ctx context.Context, o *plan.Object) (claims []object.Ref) {
+// listStayingClaims returns the PVCs that outlive an object which has left the files.
+func (f *claimFates) listStayingClaims(ctx context.Context, o *plan.Object) []object.Ref {
 	candidates := o.ListLostClaims() // the caller may spare them
 	if isServer(o.Ref) {
 		for _, use := range kinds.ListClaimUses(o.Ref, o.Live) {
@@ -120,12 +120,7 @@ func (f *claimFates) listLeftBehind(ctx context.Context, o *plan.Object) (claims
 			candidates = append(candidates, f.index(ctx, o.Ref.Namespace).byPrefix[prefix]...)
 		}
 	}
-	for _, claim := range candidates {
-		if f.stays(ctx, claim) && !f.isPassedOn(claim, o) {
-			claims = append(claims, claim)
-		}
-	}
-	return claims
+	return slice.Filter(candidates, func(claim object.Ref) bool { return f.stays(ctx, claim) })
 }
 
 // listDepartingClaims returns the PVCs that have left the files of a manifest, and that a guard or a keep mark retains.
