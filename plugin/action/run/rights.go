@@ -18,7 +18,7 @@ import (
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
 func askForRights(ctx context.Context, compared *objectPlan, toLock []plan.Manifest) func() ([]cluster.Permission, error) {
-	needed := append(recordRights(toLock), objectRights(compared.Plan.Objects)...)
+	needed := slices.Concat(recordRights(toLock), markRights(compared.Plan.Manifests), objectRights(compared.Plan.Objects))
 	if !compared.result.Planner.Restores { // a rollback restores as much as it can
 		needed = append(needed, readRights(compared.Plan.Objects)...)
 	}
@@ -68,7 +68,7 @@ func describeMissingRights(p *plan.Plan, missing []cluster.Permission) plan.Obst
 	}
 	for _, m := range p.Manifests {
 		objects := slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name })
-		needed := slices.Concat(recordRights([]plan.Manifest{m}), objectRights(objects), readRights(objects))
+		needed := slices.Concat(recordRights([]plan.Manifest{m}), markRights([]plan.Manifest{m}), objectRights(objects), readRights(objects))
 		if slices.ContainsFunc(needed, mayBeMissing) {
 			found.Manifests = append(found.Manifests, m.Name)
 		}
@@ -101,6 +101,21 @@ func recordRights(manifests []plan.Manifest) []cluster.Permission {
 		}
 	}
 	return out
+}
+
+// markRights lists the rights to mark the Secrets that stay with PVCs. A run that can't remove a mark only warns.
+func markRights(manifests []plan.Manifest) (rights []cluster.Permission) {
+	for _, m := range manifests {
+		for _, secret := range m.KeptSecrets.ListMarked() {
+			rights = append(rights, cluster.Permission{
+				Verb:      "patch",
+				Resource:  schema.GroupResource{Resource: "secrets"},
+				Namespace: secret.Ref.Namespace,
+				Name:      secret.Ref.Name,
+			})
+		}
+	}
+	return rights
 }
 
 // readRights lists the rights to compare the objects of the files that the user couldn't read. Many users may not read

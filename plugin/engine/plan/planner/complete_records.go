@@ -112,6 +112,8 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 			gone[0].Ref(), len(gone)-1)
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
 		r.Reason = "the record is not yet assigned to project " + in.Project
+	case len(m.KeptSecrets.TakenBack) > 0:
+		r.Reason = fmt.Sprintf("apply removes the label %s from %s", plan.KeptLabel, wording.Count(len(m.KeptSecrets.TakenBack), "Secret"))
 	}
 	return r
 }
