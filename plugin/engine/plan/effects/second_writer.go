@@ -42,11 +42,12 @@ func findSecondWriters(ctx context.Context, cv *clusterView) (out []finding) {
 
 func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []finding {
 	written := listSharedWrittenClaims(c.Ref, c.After)
+	replicas := kinds.CountReplicas(c.After)
 	isNew := func(claim object.Ref) bool { return !slices.Contains(listSharedWrittenClaims(c.Ref, c.Before), claim) }
 	switch {
 	case len(written) == 0:
 		return nil
-	case c.ScalesUp() && kinds.CountReplicas(c.Before) == 1:
+	case c.ScalesUp() && kinds.CountReplicas(c.Before) <= 1 && replicas > 1:
 		return cv.reportExclusiveClaim(ctx, c.Ref, written, func(claim string) finding {
 			return warn(c.Ref, "gets more replicas, which all write to the ReadWriteOnce PVC %s. %s. Keep one replica. %s",
 				claim, secondWriterOutcomes, secondWriterConsent)
@@ -54,14 +55,19 @@ func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []
 	case c.IsEdit() && c.RestartsPods() && c.CountPodsBefore() > 0 && len(c.ListOverlappedClaims()) > 0:
 		return cv.warnAboutOverlap(ctx, c.Ref, c.ListOverlappedClaims(), "starts")
 	}
-	isRolled := c.Is(kinds.Deployment) && !kinds.IsRecreated(c.After) && kinds.CountReplicas(c.After) == 1
-	if !isRolled || slices.Contains(readAccepted(c.Object), failon.SecondWriterEffect) {
+	isRolled := c.Is(kinds.Deployment) && !kinds.IsRecreated(c.After) && replicas == 1
+	canOverlap := isRolled || replicas > 1
+	if !canOverlap || slices.Contains(readAccepted(c.Object), failon.SecondWriterEffect) {
 		return nil
 	}
 	notes := cv.reportExclusiveClaim(ctx, c.Ref, slice.Filter(written, isNew), func(claim string) finding {
+		if replicas > 1 {
+			return inform(c.Ref, "has %d replicas, which all write to the ReadWriteOnce PVC %s. %s. Use one replica. %s",
+				replicas, claim, secondWriterOutcomes, secondWriterConsent)
+		}
 		return inform(c.Ref, "would have two Pods on the ReadWriteOnce PVC %s in each later rollout. %s", claim, secondWriterRemedy)
 	})
-	return slice.Reject(notes, func(f finding) bool { return f.severity == plan.SeverityNotChecked }) // this run starts only one
+	return slice.Reject(notes, func(f finding) bool { return f.severity == plan.SeverityNotChecked }) // a note needs no permission
 }
 
 // listSharedWrittenClaims leaves out the PVCs that each Pod of a StatefulSet has for itself.

@@ -1,0 +1,34 @@
+package effects
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestReplicasOnOneClaim(t *testing.T) {
+	const (
+		scaled = "warning Deployment n/web gets more replicas, which all write to the ReadWriteOnce PVC data. " +
+			secondWriterOutcomes + ". Keep one replica. " + secondWriterConsent
+		created = "info Deployment n/web has 2 replicas, which all write to the ReadWriteOnce PVC data. " +
+			secondWriterOutcomes + ". Use one replica. " + secondWriterConsent
+		rolled = "info Deployment n/web would have two Pods on the ReadWriteOnce PVC data in each later rollout. " + secondWriterRemedy
+	)
+	writer := func(replicas string) string {
+		return strings.Replace(newWriter(""), "replicas: 1", "replicas: "+replicas, 1)
+	}
+	scale := func(from, to string, want ...string) scenario {
+		return scenario{files: writer(from) + dataClaim, edits: texts("replicas: "+from, "replicas: "+to), want: want}
+	}
+	accepting := strings.Replace(writer("2"), "web spec", "web meta: {annotations: {tazuna.pepabo.com/accept-effect: second-writer}}, spec", 1)
+	checkScenarios(t, "second-writer", map[string]scenario{
+		"1 to 2":                 scale("1", "2", scaled),
+		"0 to 2":                 scale("0", "2", scaled),
+		"0 to 1":                 scale("0", "1"),
+		"2 to 3":                 scale("2", "3"),
+		"new with 1":             {added: writer("1") + dataClaim, want: texts(rolled)},
+		"new with 2":             {added: writer("2") + dataClaim, want: texts(created)},
+		"new with 2, Recreate":   {added: strings.Replace(writer("2"), "strategy: {}", "strategy: {type: Recreate}", 1) + dataClaim, want: texts(created)},
+		"new with 2, accepted":   {added: accepting + dataClaim},
+		"new with 2, many nodes": {added: writer("2") + strings.Replace(dataClaim, "Once", "Many", 1)},
+	})
+}
