@@ -31,7 +31,7 @@ func newCapacityCheck(p *plan.Plan) capacityCheck {
 func (r capacityCheck) listOccupants(s *subject) []object.Ref {
 	o := s.Planned
 	isNew := o.Op == plan.OpCreate || o.Past.Awaited
-	if !isNew || !rollsOut(o.Ref) || r.warned.Has(s) {
+	if !isNew || !kinds.FindWorkload(o.Ref.GroupKind()).RollsOut || r.warned.Has(s) {
 		return nil
 	}
 	var all, similar []object.Ref
@@ -49,8 +49,6 @@ func (r capacityCheck) listOccupants(s *subject) []object.Ref {
 	}
 	return all
 }
-
-func rollsOut(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
 
 func (r capacityCheck) nameOccupants(t *step, s *subject) {
 	occupants := r.listOccupants(s)

@@ -17,7 +17,7 @@ const classGrace = time.Minute
 func watchCreation(t *step, s *subject) {
 	o := s.Planned
 	isNew := o.Op == plan.OpCreate || (o.Past.Awaited && !o.Op.Writes())
-	canGetStuck := o.Ref.GroupKind() == kinds.PersistentVolumeClaim || rollsOut(o.Ref)
+	canGetStuck := o.Ref.GroupKind() == kinds.PersistentVolumeClaim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut
 	if t.Stuck == FailIfStuck && isNew && canGetStuck {
 		s.refusedSince = time.Time{}
 		readCreationAfter(t, s, podsAfter)

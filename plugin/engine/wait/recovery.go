@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
@@ -30,7 +31,7 @@ func isWrite(o *plan.Object) bool { return o.Op.Writes() && !o.IsRemovedFromFile
 func (s *subject) isRepaired() bool {
 	o := s.Planned
 	keepsPods := o.Live != nil && o.Op != plan.OpReplace && !o.RestartsPods() && !s.isReloaded()
-	return keepsPods && rollsOut(o.Ref) && writesConfiguration(s.config.Plan, links.Find(o.Ref, o.Desired.Body))
+	return keepsPods && kinds.FindWorkload(o.Ref.GroupKind()).RollsOut && writesConfiguration(s.config.Plan, links.Find(o.Ref, o.Desired.Body))
 }
 
 // awaitsRestart reports whether a failed workload may still recover from the run's writes.

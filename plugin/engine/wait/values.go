@@ -21,7 +21,7 @@ func (s *subject) isOverwritten(now *unstructured.Unstructured) bool {
 	o := s.Planned
 	written := s.first
 	byHand := s.config.Plan.Rules
-	if written == nil || !rollsOut(o.Ref) || now.GetGeneration() == written.GetGeneration() {
+	if written == nil || !kinds.FindWorkload(o.Ref.GroupKind()).RollsOut || now.GetGeneration() == written.GetGeneration() {
 		return false
 	}
 	m := valueMatcher{mayDropTag: !hasImageByHand(now, byHand)}

@@ -49,7 +49,7 @@ func newClaimFates(c *check) *claimFates {
 	}
 	for _, o := range c.plan.Objects {
 		f.lost.Insert(o.ListLostClaims()...)
-		if isServer(o.Ref) && !o.IsRemovedFromFiles() {
+		if kinds.FindWorkload(o.Ref.GroupKind()).RollsOut && !o.IsRemovedFromFiles() {
 			f.addWorkload(o)
 		}
 	}
@@ -75,8 +75,6 @@ func (f *claimFates) isUsed(manifest string, claim object.Ref) bool {
 		usedClaim{manifest: manifest, namespace: claim.Namespace, name: kinds.TrimOrdinal(claim.Name), isPrefix: true},
 	)
 }
-
-func isServer(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }
 
 func (f *claimFates) index(ctx context.Context, namespace string) *claimIndex {
 	if f.indexes[namespace] != nil {
@@ -112,7 +110,7 @@ func (f *claimFates) stays(ctx context.Context, ref object.Ref) bool {
 // listStayingClaims returns the PVCs that outlive an object which has left the files.
 func (f *claimFates) listStayingClaims(ctx context.Context, o *plan.Object) []object.Ref {
 	candidates := o.ListLostClaims() // the caller may spare them
-	if isServer(o.Ref) {
+	if kinds.FindWorkload(o.Ref.GroupKind()).RollsOut {
 		for _, use := range kinds.ListClaimUses(o.Ref, o.Live) {
 			candidates = append(candidates, kinds.NewClaimRef(o.Ref.Namespace, use.Name))
 		}

@@ -1,7 +1,7 @@
 // Package effects predicts what a plan will do to the running cluster (docs/reference/warnings.md). Each type
 // of effect is one line in effects.go, with files of its own.
 //
-//	plan.Plan ─ newWorld ─→ a view.View, and what only effects need ─ each check ─→ []plan.Finding
+//	plan.Plan ─ newClusterView ─→ a view.View, and what only effects need ─ each check ─→ []plan.Finding
 //
 // # Invariants
 //

@@ -42,7 +42,7 @@ func readRollout(c *view.Change) (surge, unavailable int) {
 	}
 	quarter := intstr.FromString("25%")
 	switch {
-	case c.DeletesPods() || isRecreated(c):
+	case c.DeletesPods() || kinds.IsRecreated(c.After):
 		return 0, total
 	case keepsAllOldPods(c):
 		return total, 0
@@ -64,10 +64,6 @@ func keepsAllOldPods(c *view.Change) bool {
 	strategy := fields.MapAt(c.After, "spec", "strategy")
 	canary := fields.MapAt(strategy, "canary")
 	return strategy["blueGreen"] != nil || (canary["trafficRouting"] != nil && canary["dynamicStableScale"] != true)
-}
-
-func isRecreated(c *view.Change) bool {
-	return fields.TextAt(c.After, "spec", "strategy", "type") == "Recreate"
 }
 
 // lastingWorkload is a workload that exists before and after the plan, also outside the files.

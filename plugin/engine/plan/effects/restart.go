@@ -72,9 +72,9 @@ func (cv *clusterView) describeRestart(ctx context.Context, c *view.Change, serv
 		return new(warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
 	case !c.RestartsPods() || restarted <= 0:
 		return nil
-	case isUncounted && !isRecreated(c) && !stopsAtOnce(running, restarted, unavailable):
+	case isUncounted && !kinds.IsRecreated(c.After) && !stopsAtOnce(running, restarted, unavailable):
 		return new(inform(c.Ref, "restarts its Pods").asPlainRestart(0))
-	case isRecreated(c):
+	case kinds.IsRecreated(c.After):
 		return new(describeRecreation(c, all, counted))
 	case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
 		return new(inform(c.Ref, "stops %s before a new one starts", all))

@@ -153,5 +153,3 @@ func readResult(o *plan.Object) map[string]any {
 	}
 	return o.Desired.Body
 }
-
-func rollsOut(ref object.Ref) bool { return kinds.FindWorkload(ref.GroupKind()).RollsOut }

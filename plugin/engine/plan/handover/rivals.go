@@ -63,7 +63,7 @@ func (s *search) refuseIfStaying(old *Departing, successor *plan.Object, problem
 	switch {
 	case old.isMissing:
 		refuseSuccessor(successor, "", problem, "The old one is deleted, but its Pods still run. Apply again after they have ended.")
-	case why != "" && rollsOut(old.Ref):
+	case why != "" && kinds.FindWorkload(old.Ref.GroupKind()).RollsOut:
 		refuseSuccessor(successor, "", problem, "The old one stays: "+why+". Delete it or scale it to zero first.")
 	case why != "":
 		refuseSuccessor(successor, "", problem, "The old one stays: "+why+". Delete it first.")
@@ -100,7 +100,7 @@ func (d *Departing) explainStaying() string {
 func (s *search) findRivalries(ctx context.Context) (all []rivalry, _ error) {
 	holders := s.indexDeparting()
 	for _, o := range s.plan.Objects {
-		if !rollsOut(o.Ref) || !o.Op.Writes() || o.IsRemovedFromFiles() {
+		if !kinds.FindWorkload(o.Ref.GroupKind()).RollsOut || !o.Op.Writes() || o.IsRemovedFromFiles() {
 			continue
 		}
 		candidates := findCandidates(holders, o)
@@ -150,7 +150,7 @@ func listResources(ref object.Ref, body map[string]any) (all []resource) {
 func (s *search) indexDeparting() map[resource][]*Departing {
 	holders := map[resource][]*Departing{}
 	for _, ref := range slices.SortedFunc(maps.Keys(s.departing), object.CompareRefs) {
-		if !rollsOut(ref) {
+		if !kinds.FindWorkload(ref.GroupKind()).RollsOut {
 			continue
 		}
 		for _, r := range listResources(ref, s.departing[ref].Live) {

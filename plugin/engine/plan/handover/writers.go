@@ -114,7 +114,7 @@ func (s *search) findWorkload(ctx context.Context, ref object.Ref) (old *Departi
 		return s.departing[ref], true, nil
 	}
 	old = &Departing{Ref: ref}
-	if rollsOut(ref) {
+	if kinds.FindWorkload(ref.GroupKind()).RollsOut {
 		old.Live, err = s.view.FindLive(ctx, ref)
 		old.isMissing = err == nil && old.Live == nil
 		if err := s.tolerate(ref.Brief()+" can run twice", err); err != nil {
