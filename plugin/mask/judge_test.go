@@ -69,3 +69,29 @@ func TestEveryFieldOfACustomResourceIsJudged(t *testing.T) {
 		assert.Equal(t, isHidden, len(Hasher{}.Hidden(body)) > 0, assignment)
 	}
 }
+
+func TestAReferenceOnlyExemptsItsOwnFields(t *testing.T) {
+	for values, want := range map[string]string{
+		"adminSecret: {create: true, secretName: grafana-admin, username: admin, password: Xk3pQ9zL7wq7}": "adminSecret.password",
+		"adminSecret: {secretName: grafana-admin, password: hunter}":                                      "adminSecret.password",
+		"adminSecret: {secretName: grafana-admin, data: {token: hunter}}":                                 "adminSecret.data.token",
+		"s3Secret: {create: true, secretName: s3, secretKey: hunter}":                                     "s3Secret.secretKey",
+		"smtp: {name: mail, key: smtp, password: hunter}":                                                 "smtp.password",
+		"apiKey: {name: ci, key: Xk3pQ9zL7wq7}":                                                           "apiKey.key",
+		"db: {secretKey: login, remoteRef: {key: db}, password: hunter}":                                  "db.password",
+		"passwordSecret: {secretName: login, password: Xk3pQ9zL7wq7}":                                     "passwordSecret.password",
+		"passwordSecret: {secretName: login, password: key-in-the-secret}":                                "",
+		"adminSecret: {secretName: login, secretKey: admin, tokenKey: api-token, userKey: user}":          "",
+		"password: {name: login-7f9c8d6b5, key: admin, kind: Secret}":                                     "",
+		"password: {name: login, key: admin, namespace: pr-a1b2c3d}":                                      "",
+		"data: [{secretKey: password1, remoteRef: {key: prod/db, property: password}}]":                   "",
+	} {
+		body := decodeValues(t, "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, spec: {values: {"+values+"}}}")
+		var hashed []string
+		for _, path := range (Hasher{}).Hidden(body) {
+			hashed = append(hashed, strings.Join(path[2:], "."))
+		}
+		assert.Equal(t, want, strings.Join(hashed, " "), values)
+		assert.Equal(t, want == "", object.Equal(body, Masker{}.One(body)), values)
+	}
+}

@@ -133,8 +133,9 @@ func (s *passwordSearch) visitChild(at step, value any, in place, names []string
 
 func (s *passwordSearch) visitMapping(mapping map[string]any, in place, names []string) {
 	item, isItem := mapping["name"].(string)
-	if in == customFields && isReferenceMapping(names[len(names)-1], mapping) {
-		in = anyField
+	var reference []string
+	if in == customFields {
+		reference = listReferenceFields(names[len(names)-1], mapping)
 	}
 	for key, value := range mapping {
 		name := key
@@ -142,6 +143,8 @@ func (s *passwordSearch) visitMapping(mapping map[string]any, in place, names []
 			name = item
 		}
 		switch {
+		case slices.Contains(reference, key):
+			s.visitChild(step{key: key}, value, anyField, nil)
 		case in == settings, in == customFields && findPlace(key) == anyField && !referenceKey.MatchString(key):
 			s.visitChild(step{key: key}, value, in, extend(names, name))
 		case in == configData, in == variables && (key == "value" || !isItem):

@@ -99,9 +99,39 @@ func mayNameSecret(keys []string, value string) bool {
 // encryptedData.
 var referenceKey = regexp.MustCompile(`(Refs?|Selector|From|^selector|^labels|Labels|^encryptedData|^tolerations|^affinity)$`)
 
-// isReferenceMapping reports whether the fields of a mapping in a custom resource are names of Secrets and their keys.
-func isReferenceMapping(key string, mapping map[string]any) bool {
+var (
+	// locatorField matches the fields with which a reference names its object.
+	locatorField = regexp.MustCompile(`^(name|secretName|namespace|kind|group|apiGroup|apiVersion|optional)$`)
+	// entryField matches the fields with which a reference selects a value of that object.
+	entryField = regexp.MustCompile(`^(key|property|version)$`)
+	// unclearField matches the fields that name a key in one resource, and have the secret itself in another.
+	unclearField = regexp.MustCompile(`(?i)(password|token|secret|user(name)?|id)[_-]?key$`)
+)
+
+// listReferenceFields returns the fields of a mapping in a custom resource that name a Secret and its keys. key is that
+// of the mapping. Its other fields may be secret, such as a password beside secretName.
+func listReferenceFields(key string, mapping map[string]any) []string {
+	if mapping["remoteRef"] != nil {
+		return []string{"secretKey"}
+	}
 	hasNameAndKey := mapping["name"] != nil && mapping["key"] != nil && len(mapping) <= 3 && mapping["value"] == nil
 	hasSecretName := mapping["secretName"] != nil && strings.HasSuffix(key, "Secret")
-	return hasNameAndKey || hasSecretName || mapping["remoteRef"] != nil
+	if !hasNameAndKey && !hasSecretName {
+		return nil
+	}
+	var certain, unclear []string
+	for field, value := range mapping {
+		text, _ := value.(string)
+		mayNameKey := text != "" && !looksRandom(text)
+		switch {
+		case locatorField.MatchString(field), mayNameKey && entryField.MatchString(field):
+			certain = append(certain, field)
+		case mayNameKey && (unclearField.MatchString(field) || key == field+"Secret"): // Strimzi has passwordSecret.password
+			unclear = append(unclear, field)
+		}
+	}
+	if len(certain)+len(unclear) < len(mapping) { // with a field such as create, the mapping may define the Secret
+		return certain
+	}
+	return append(certain, unclear...)
 }
