@@ -41,7 +41,7 @@ func isNamedSecret(keys []string, value string) bool {
 		return false
 	}
 	mayBeSecret := IsSecretName(strings.Join(keys, ".")) || unclearKey.MatchString(key)
-	return hasClearName(keys) || (mayBeSecret && looksGenerated(strings.TrimPrefix(value, "base64:")))
+	return hasClearName(keys) || (mayBeSecret && looksGenerated(strings.TrimPrefix(trimScheme(value), "base64:")))
 }
 
 // isPassword is isNamedSecret for a value in an object or a text. manifest may be nil.
@@ -54,7 +54,7 @@ func isPassword(keys []string, value string, manifest *Secrets) bool {
 	case quantity.MatchString(value), manifest.isSecretName(value):
 		return false
 	}
-	return hasClearName(keys) || looksRandom(value)
+	return hasClearName(keys) || looksRandom(trimScheme(value))
 }
 
 // isTypedSecret is isNamedSecret for a value of --set or --var. People type few flags, and many of them are passwords.

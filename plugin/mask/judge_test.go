@@ -36,6 +36,32 @@ func TestAFlagIsJudgedByItsWholeKey(t *testing.T) {
 		"auth.handler=org.example.auth.PlainHandler":   false,
 		"sortKey=name":                                 false,
 		"tokenSeconds=3600":                            false,
+
+		"api.authHeader=Basic YWRtaW46UzNjcjN0UGFzczk5": true,
+		"otlp.authorizationHeader=Bearer sesame":        true,
+		"otlp.authHeader=Api-Key sesame":                true,
+		"auth.provider=github Xk3pQ9zL7wq2":             true,
+		"api.authHeader=X-Auth-Token":                   false,
+		"api.authHeader=X-User, X-Email":                false,
+		"api.authHeader=Bearer ${TOKEN}":                false,
+		"auth.scopes=openid profile email":              false,
+		"auth.realm=Basic Realm":                        false,
+
+		"secrets.vercelBypass=Xk3pQ9zL7wq2":       true,
+		"secrets.vercelBypass=correct horse":      true,
+		"secrets.ghost=Xk3pQ9zL7wq2":              true,
+		"secrets.ghost=correct horse":             true,
+		"secrets.image=Xk3pQ9zL7wq2":              true,
+		"tokens.ghost=0f3a9c77d1e2":               true,
+		"vercelBypass=Xk3pQ9zL7wq2":               true,
+		"secrets.namespace=shop":                  false,
+		"secrets.dbHost=db.c9akciq32.example.com": false,
+		"secrets.DB_HOST=postgres":                false,
+		"auth.dbhost=postgres":                    false,
+		"auth.host=login-7f9c8d6b5":               false,
+		"auth.publicKey=Xk3pQ9zL7wq2":             false,
+		"proxyBypass=localhost":                   false,
+		"proxyBypass=*.Corp.example,10.0.0.1":     false,
 	} {
 		key, value, _ := strings.Cut(assignment, "=")
 		assert.Equal(t, isHidden, len(FindInFlags(nest(key, value), nil)) > 0, assignment)
@@ -51,17 +77,19 @@ func TestAFlagThatReachesASecretIsHiddenUnlessItIsAName(t *testing.T) {
 
 func TestEveryFieldOfACustomResourceIsJudged(t *testing.T) {
 	for assignment, isHidden := range map[string]bool{
-		"password=hunter":                        true,
-		"values.grafana.adminPassword=hunter":    true,
-		"values.oauth.client_secret=my-own-word": true,
-		"values.secrets.smtp=Kq7vXw2LpR9s":       true,
-		"passwordSecretRef.name=db-login":        false,
-		"passwordSecretRef.key=password":         false,
-		"credentialsSecret=db-login":             false,
-		"tls.secretName=shop-tls":                false,
-		"auth.type=scram-sha-512":                false,
-		"clientAuth=required":                    false,
-		"encryptedData.password=AgBy3i4OJSWK":    false,
+		"password=hunter":                              true,
+		"values.grafana.adminPassword=hunter":          true,
+		"values.oauth.client_secret=my-own-word":       true,
+		"values.secrets.smtp=Kq7vXw2LpR9s":             true,
+		"values.api.authHeader=Basic YWRtaW46UzNjcjN0": true,
+		"values.api.authHeader=X-Auth-Token":           false,
+		"passwordSecretRef.name=db-login":              false,
+		"passwordSecretRef.key=password":               false,
+		"credentialsSecret=db-login":                   false,
+		"tls.secretName=shop-tls":                      false,
+		"auth.type=scram-sha-512":                      false,
+		"clientAuth=required":                          false,
+		"encryptedData.password=AgBy3i4OJSWK":          false,
 	} {
 		key, value, _ := strings.Cut(assignment, "=")
 		body := map[string]any{"apiVersion": "example.com/v1", "kind": "Release", "spec": nest(key, value)}

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Some values with secret names only describe a secret, or say where it is. They stay visible everywhere.
@@ -11,14 +12,20 @@ import (
 var (
 	// harmlessKey matches the keys that only look secret, or that name a Secret.
 	harmlessKey = regexp.MustCompile(`(?i)^existing|^author$|(passthrough|tag|ttl|name|enabled|pullsecrets?)$`)
-	// descriptiveKey matches the keys whose values may look generated, but aren't secret.
-	descriptiveKey = regexp.MustCompile(
-		`(?i)(checksum|digest|image|namespace|host|bypass|(pub|public|publishable|site)[_.-]?key)$`)
+	// descriptiveKey matches the end of the keys whose values may look generated, but aren't secret.
+	descriptiveKey = regexp.MustCompile(`(?i)(checksum|digest|image|namespace|host|(pub|public|publishable|site)[_.-]?key)$`)
+	// bypassKey matches the keys that only end like a password. They have a list of hosts, or a token.
+	bypassKey = regexp.MustCompile(`(?i)bypass$`)
 	// markerKey matches the keys of references, names and modes. Their values are only secret if they look random.
 	markerKey = regexp.MustCompile(`(?i)(refs?|mode|type|method|class|provider|policy|algorithm|password[_.-]?key|` +
 		`(tls|ssl|certs?|certificate|\bca|_ca)[_.-]?secret)$`)
 	// neighbourKey matches the settings beside a password. In secrets.database, such a key only says whose it is.
-	neighbourKey = regexp.MustCompile(`(?i)(user|database|repository|registry|version|domain|issuer|realm|role|scopes?|header)$`)
+	neighbourKey = regexp.MustCompile(`(?i)(user|database|repository|registry|version|domain|issuer|realm|role|scopes?)$`)
+	// headerKey matches the keys that have the names of headers, or a header's value.
+	headerKey   = regexp.MustCompile(`(?i)header$`)
+	headerNames = regexp.MustCompile(`^[\w-]+(, ?[\w-]+)*$`)
+	// addressText matches a host with its domain, an image with its registry or tag, and a list of such values.
+	addressText = regexp.MustCompile(`^[^A-Z]*[.:/][^A-Z]*$|\..*,|,.*\.`)
 
 	// mode matches the words with which people choose a behaviour, and method the ways to log in.
 	mode   = regexp.MustCompile(`(?i)^(required?|optional|preferr?e?d?|(dis|en)abled?|always|never|auto|allow(ed)?|deny|ignored?)$`)
@@ -35,10 +42,11 @@ var (
 // isPublic reports whether a key or the form of its value shows that the value is no secret.
 func isPublic(keys []string, value string) bool {
 	key := keys[len(keys)-1]
-	isMarked := markerKey.MatchString(key) || (neighbourKey.MatchString(key) && !hasSecretParent(keys))
+	isNeighbour := neighbourKey.MatchString(key) || (headerKey.MatchString(key) && headerNames.MatchString(value))
+	isMarked := markerKey.MatchString(key) || (isNeighbour && !hasSecretParent(keys))
 	isLogin := hasSecretParent(keys) && strings.HasSuffix(strings.ToLower(key), "username")
 	switch {
-	case harmlessKey.MatchString(key) && !isLogin, descriptiveKey.MatchString(key), mode.MatchString(value), storeReference.MatchString(value):
+	case harmlessKey.MatchString(key) && !isLogin, isDescription(keys, value), mode.MatchString(value), storeReference.MatchString(value):
 		return true
 	case passwordName.MatchString(key):
 		return false
@@ -47,8 +55,35 @@ func isPublic(keys []string, value string) bool {
 	case plainURL.MatchString(value):
 		return isPublicURL(value)
 	}
-	return isMarked && !looksRandom(value) && !strings.ContainsAny(value, "\n=")
+	return isMarked && !hasRandomWord(value) && !strings.ContainsAny(value, "\n=")
 }
+
+// isDescription reports whether a value is a host, a checksum or the like. The key only decides alone if it has such a
+// word as a whole, which ghost doesn't, and if it isn't below a key such as secrets.
+func isDescription(keys []string, value string) bool {
+	key := keys[len(keys)-1]
+	word := descriptiveKey.FindStringIndex(key)
+	if word == nil && !bypassKey.MatchString(key) {
+		return false
+	}
+	isWholeWord := word != nil && isWordStart(key, word[0])
+	mayBeToken := hasRandomWord(value) && !addressText.MatchString(value)
+	if hasSecretParent(keys) {
+		return isWholeWord && !mayBeToken
+	}
+	return isWholeWord || !mayBeToken
+}
+
+// isWordStart reports whether a word begins at a position of a key, as in db_host and dbHost.
+func isWordStart(key string, at int) bool {
+	if at == 0 || !isLetter(key[at-1]) {
+		return true
+	}
+	isCapital := func(i int) bool { return unicode.IsUpper(rune(key[i])) }
+	return isCapital(at) && (!isCapital(at-1) || !isCapital(at+1))
+}
+
+func hasRandomWord(text string) bool { return slices.ContainsFunc(strings.Fields(text), looksRandom) }
 
 // isPublicURL reports whether a URL without a login has no token in its path or query, as that of a chat hook has.
 func isPublicURL(address string) bool {
@@ -72,10 +107,13 @@ var (
 // isReference reports whether a value of a file or a script only says where a secret is. A typed password may look
 // like that too.
 func isReference(value string) bool {
-	value = value[len(scheme.FindString(value)):]
+	value = trimScheme(value)
 	isPath := filePath.MatchString(value) && !looksLikeBase64(value)
 	return isPath || variable.MatchString(value) || call.MatchString(value)
 }
+
+// trimScheme returns the credentials in the value of an Authorization header, and any other value unchanged.
+func trimScheme(value string) string { return value[len(scheme.FindString(value)):] }
 
 func looksLikeBase64(text string) bool {
 	return base64Text.MatchString(text) && (strings.ContainsAny(text, "+=") || looksRandom(text))
@@ -92,7 +130,7 @@ func mayNameSecret(keys []string, value string) bool {
 	key := keys[len(keys)-1]
 	hasPasswordParent := len(keys) > 1 && passwordName.MatchString(keys[len(keys)-2])
 	hasOwnName := endsWithSecretWord(key) && (!secretOfObject.MatchString(key) || secretItself.MatchString(key))
-	return !hasOwnName && !hasPasswordParent && !looksRandom(value)
+	return !hasOwnName && !hasPasswordParent && !looksRandom(trimScheme(value))
 }
 
 // referenceKey matches the keys of mappings that point to another object. Only a Secret of the cluster can decrypt

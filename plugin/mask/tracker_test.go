@@ -26,6 +26,8 @@ func TestNamedValuesAreHiddenAndSettingsStay(t *testing.T) {
 		"{secretKey: sesame}":                         true,
 		"{headers: {Authorization: Bearer sesame}}":   true,
 		"{passwordHash: 'admin:$2y$05$sesame'}":       true,
+		"{authHeader: Basic YWRtaW46UzNjcjN0}":        true,
+		"{secrets: {ghost: sesame}}":                  true,
 		"{authorizationMode: webhook}":                false,
 		"{tokens: [sesame]}":                          true,
 		"{passwords: {admin: sesame}}":                true,
