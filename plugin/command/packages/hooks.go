@@ -289,11 +289,13 @@ func (o *hooksRunOptions) runHooks(ctx context.Context, env *cli.Env, ids []stri
 		return err
 	}
 	warnings, err := trial.CheckSettings(ctx, hooks.Runner, set, prepared.Settings)
+	instance := render.Instance{Namespace: loader.Instance.Namespace, Name: loader.Instance.Name}
+	masker := prepared.HideSettings(hooks.Masker, instance, nil)
 	for _, w := range warnings {
-		env.Warn(w)
+		env.Warn(masker.Scrub(w))
 	}
 	if err != nil {
-		return err
+		return masker.ScrubError(err)
 	}
 	runs, err := hooks.Run(ctx, phases)
 	if err == nil {

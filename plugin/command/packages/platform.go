@@ -59,12 +59,11 @@ func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Requ
 }
 
 // shownObjects returns masked copies of the objects.
-func shownObjects(objects []object.Object, m mask.Masker, secrets []map[string]any) []object.Object {
+func shownObjects(objects []object.Object, m mask.Masker) []object.Object {
 	bodies := make([]map[string]any, len(objects))
 	for i, o := range objects {
 		bodies[i] = o.Body
 	}
-	m = m.With(secrets...)
 	m = m.WithSecrets(mask.FindInManifest(bodies))
 	shown := make([]object.Object, len(objects))
 	for i, o := range objects {

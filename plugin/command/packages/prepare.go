@@ -129,13 +129,3 @@ func (o *inputOptions) prepareAndValidate(
 	}
 	return prepared, prepared.CheckValues(ctx, schema.Check{})
 }
-
-// secrets returns the settings that must be masked in all output. Guessed settings
-// aren't secret.
-func secrets(p *render.Prepared) []map[string]any {
-	marked := p.Sources.Schemas.Secrets(p.Settings)
-	if p.Guessed || len(marked) == 0 {
-		return nil
-	}
-	return []map[string]any{mask.AsSecret(marked)}
-}

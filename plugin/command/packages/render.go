@@ -14,10 +14,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -167,17 +169,23 @@ func (o *renderOptions) renderPackage(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	masker := prepared.HideSettings(env.Masker(o.in.showSecrets), request.Instance, result)
+	printRemarks(env, result, masker)
+	return o.print(env, shownObjects(result.All(), masker))
+}
+
+// printRemarks prints the warnings, lookups and endpoints of a rendering. Templates can put a setting into each.
+func printRemarks(env *cli.Env, result *render.Result, masker mask.Masker) {
 	for _, w := range result.Warnings {
-		env.Warn(w.String())
+		env.Warn(masker.Scrub(w.String()))
 	}
 	for _, l := range result.Lookups {
 		env.Warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster",
-			l.APIVersion, l.Kind, l.Namespace, l.Name))
+			l.APIVersion, l.Kind, l.Namespace, masker.Scrub(l.Name)))
 	}
 	for _, e := range result.Endpoints {
-		env.Note("endpoint: %s  %s", e.URL, e.Description)
+		env.Note("endpoint: %s  %s", masker.Scrub(e.URL), masker.Scrub(e.Description))
 	}
-	return o.print(env, shownObjects(result.All(), env.Masker(o.in.showSecrets), secrets(prepared)))
 }
 
 func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {

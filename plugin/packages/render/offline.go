@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -147,5 +148,25 @@ func (p *Prepared) Render(ctx context.Context, r Request) (*Result, error) {
 	r.Settings = p.Settings
 	r.Values = p.Values
 	r.Secrets = p.Secrets
+	r.Masker = p.HideSettings(r.Masker, r.Instance, nil)
 	return p.Template.Render(ctx, r)
+}
+
+// HideSettings returns a masker that also hides the user's secret settings wherever they occur. A setting is secret by
+// its schema or by its name, as in the controller. Example settings aren't secret. result may be nil. The names and
+// images of its objects stay visible.
+func (p *Prepared) HideSettings(m mask.Masker, of Instance, result *Result) mask.Masker {
+	if p.Guessed {
+		return m
+	}
+	var bodies []map[string]any
+	if result != nil {
+		for _, o := range result.All() {
+			bodies = append(bodies, o.Body)
+		}
+	}
+	tracker := mask.NewTracker(of.String(), p.Bundle.Definition.Name)
+	tracker.NoteNames(bodies)
+	tracker.NoteValues(p.Settings)
+	return tracker.AddTo(m.With(mask.AsSecret(p.Sources.Schemas.Secrets(p.Settings))))
 }

@@ -46,7 +46,7 @@ type Inspection struct {
 // step fails, that is a finding, and checks that depend on the step are skipped. Inspect
 // returns an error only if the context ends.
 func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Findings, error) {
-	i := &inspector{in: in, looked: &Package{
+	i := &inspector{in: in, masker: in.Request.Masker, looked: &Package{
 		Files:       b.FS,
 		Instance:    in.Request.Instance.Name,
 		Kinds:       in.Request.Kinds,
@@ -71,7 +71,7 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 	}
 	i.found = append(i.found, Check(i.looked)...)
 	for n := range i.found {
-		i.found[n].Text = in.Request.Masker.Scrub(i.found[n].Text, i.secrets...)
+		i.found[n].Text = i.masker.Scrub(i.found[n].Text)
 	}
 	return report.NewFindings(b.Definition.Name, i.found), nil
 }
@@ -81,8 +81,8 @@ type inspector struct {
 	in     Inspection
 	looked *Package
 	found  []report.Finding
-	// secrets must not occur in findings. Templates can copy settings to any place.
-	secrets []map[string]any
+	// masker hides secret settings in findings. Templates can copy settings to any place.
+	masker mask.Masker
 }
 
 func (i *inspector) add(severity report.Severity, rule, file string, line int, text string) {
@@ -135,9 +135,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	}
 	i.looked.Values = p.Values
 	i.looked.Schemas = p.Sources.Schemas
-	if !p.Guessed {
-		i.secretsOf(p)
-	}
+	i.masker = p.HideSettings(i.in.Request.Masker, i.in.Request.Instance, nil)
 	if err := p.CheckValues(ctx, schema.Check{}); err != nil {
 		i.addError("values", err)
 	}
@@ -145,6 +143,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 		return // without the name, the result would be wrong
 	}
 	rendered, err := p.Render(ctx, i.in.Request)
+	i.masker = p.HideSettings(i.in.Request.Masker, i.in.Request.Instance, rendered)
 	if rendered == nil {
 		i.addError("template", err)
 		return
@@ -211,11 +210,6 @@ func (i *inspector) linksOut(files fs.FS, err error) {
 			i.add(report.Error, "package", link, 0, bundle.LinkOut)
 		}
 	}
-}
-
-// secretsOf stores the user's settings that the schemas mark as secret.
-func (i *inspector) secretsOf(p *render.Prepared) {
-	i.secrets = append(i.secrets, mask.AsSecret(p.Sources.Schemas.Secrets(p.Settings)))
 }
 
 // addError converts an error to findings, one for each position that the error names.
