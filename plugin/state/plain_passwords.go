@@ -12,6 +12,14 @@ import (
 // MayHavePlainPasswords reports whether the record or its history may need HidePasswords.
 func (r *Record) MayHavePlainPasswords() bool { return r.Exists && !r.LastRun.HidesPasswords }
 
+// NotePlainPasswords notes that the history gets bodies of a record that may have plain passwords. Call it before the
+// first Save.
+func (s *Session) NotePlainPasswords() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hidesPasswords = false
+}
+
 // HidePasswords returns the entry with hashes in place of its plain passwords, and the values of the new hashes. These
 // are empty if the entry has no such password.
 func (e Entry) HidePasswords(h mask.Hasher) (Entry, mask.Originals) {

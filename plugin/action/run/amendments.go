@@ -46,6 +46,8 @@ type finishedRun struct {
 	outcome apply.Result
 	// written has the manifests whose records the run has written anyway.
 	written sets.Set[string]
+	// exposed is that of the transaction.
+	exposed sets.Set[string]
 	// hasWaited is false with --wait=false.
 	hasWaited bool
 }

@@ -20,6 +20,10 @@ import (
 func (a *amender) listPasswordHidings(ctx context.Context) (all []amendment) {
 	set := a.compared.set
 	for _, m := range a.compared.Plan.Manifests {
+		if a.run.exposed.Has(m.Name) { // m.Record is from before the move
+			all = append(all, amendment{typ: hidePasswords, manifest: m})
+			continue
+		}
 		if m.Record == nil || !m.Record.MayHavePlainPasswords() || !m.Record.BodiesKnown || !set.conn.loaded.Selected[m.Name] {
 			continue
 		}

@@ -25,6 +25,7 @@ func (w *writer) newAmender(compared *objectPlan, written *transaction) *amender
 		plan:      compared.Plan,
 		outcome:   written.outcome,
 		written:   sets.KeySet(written.held),
+		exposed:   written.exposed,
 		hasWaited: !w.options.Apply.NoWait,
 	}
 	return &amender{writer: w, compared: compared, run: run}

@@ -48,6 +48,7 @@ func (compared *objectPlan) newIntent(m plan.Manifest) journal.Intent {
 func (compared *objectPlan) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
 	var r history.Revision
 	var moved []state.Entry
+	mayHavePlain := false
 	reader := compared.conn.store.NewReader()
 	for _, o := range compared.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
@@ -66,6 +67,7 @@ func (compared *objectPlan) findMovedIn(ctx context.Context, manifest string, re
 			if err == nil {
 				e, _ = other.Find(o.Ref)
 				r = history.DescribeLastRun(other)
+				mayHavePlain = mayHavePlain || other.MayHavePlainPasswords()
 			}
 			e.Key.Manifest = rec.Manifest
 			r.Imported = "manifest " + claims[i].Manifest
@@ -78,5 +80,5 @@ func (compared *objectPlan) findMovedIn(ctx context.Context, manifest string, re
 	r.Number = 0
 	r.Result = cmp.Or(r.Result, history.Done)
 	moved = slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
-	return journal.Import{Revision: r, Entries: moved}
+	return journal.Import{Revision: r, Entries: moved, MayHavePlainPasswords: mayHavePlain}
 }

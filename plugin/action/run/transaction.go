@@ -3,6 +3,8 @@ package run
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -26,6 +28,8 @@ type transaction struct {
 	// client writes the objects and the hooks.
 	client *secrethistory.QuotaClient
 	commit string
+	// exposed has the manifests whose histories may have got plain passwords with the objects that moved in.
+	exposed sets.Set[string]
 	// outcome is that of the plan. It doesn't change if --atomic then restores objects.
 	outcome apply.Result
 }
@@ -38,6 +42,7 @@ func (w *writer) begin(ctx context.Context, compared *objectPlan, describe descr
 		held:     w.held,
 		remarks:  &w.result.Findings,
 		keepers:  compared.set.newSecretKeepers(),
+		exposed:  sets.New[string](),
 	}
 	tx.client = compared.conn.newQuotaClient(tx.keepers)
 	run := journal.Run{
@@ -66,6 +71,12 @@ func (w *writer) begin(ctx context.Context, compared *objectPlan, describe descr
 		tx.commit = it.Revision.Commit
 	}
 	tx.journal = journal.Begin(ctx, run, intents, tx.remarks)
+	for name := range tx.journal.Histories() {
+		if intents[name].MovedIn.MayHavePlainPasswords {
+			w.held[name].NotePlainPasswords()
+			tx.exposed.Insert(name)
+		}
+	}
 	return tx
 }
 

@@ -32,6 +32,8 @@ type Intent struct {
 type Import struct {
 	Revision history.Revision
 	Entries  []state.Entry
+	// MayHavePlainPasswords is set if that holds for the record of one of the entries.
+	MayHavePlainPasswords bool
 }
 
 // NewIntent returns the facts that follow from the plan. hasher is that of the desired objects.
