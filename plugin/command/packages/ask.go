@@ -36,7 +36,7 @@ func (o *askOptions) addFlags(cmd *cobra.Command, sample any) {
 	f := flags.For(cmd)
 	o.output.Value = "text"
 	o.output.AddFlag(cmd, sample, "text")
-	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values", flags.Output)
+	f.BoolVar(&o.secrets, "show-secrets", false, showSecretsHelp, flags.Output)
 }
 
 // addControllerFlags adds the flags that select the controller.

@@ -59,7 +59,7 @@ NAME is ` + nameUsage + `.`,
 	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)",
 		flags.Selection)
 	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs", flags.Selection)
-	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values", flags.Output)
+	f.BoolVar(&o.showSecrets, "show-secrets", false, showSecretsHelp, flags.Output)
 	o.output.AddFlag(cmd, &report.Logs{})
 	return cmd
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
+const showSecretsHelp = "Don't mask secret settings, the values of Secrets, and passwords outside them"
+
 // inputOptions configure the settings and values of a package.
 type inputOptions struct {
 	settings    string
@@ -35,7 +37,7 @@ func (o *inputOptions) addFlags(cmd *cobra.Command) {
 }
 
 func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
-	flags.For(cmd).BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values", flags.Output)
+	flags.For(cmd).BoolVar(&o.showSecrets, "show-secrets", false, showSecretsHelp, flags.Output)
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {

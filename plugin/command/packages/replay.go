@@ -71,7 +71,7 @@ NAME is ` + nameUsage + `.`,
 	o.hooks.addDebugFlag(cmd)
 	flags.For(cmd).StringVar(&o.values, "values", "", "File with values that replace recorded values and stand-ins",
 		flags.Input)
-	flags.For(cmd).BoolVar(&o.ask.secrets, "show-secrets", false, "Don't mask secret values", flags.Output)
+	flags.For(cmd).BoolVar(&o.ask.secrets, "show-secrets", false, showSecretsHelp, flags.Output)
 	o.ask.output.AddFlag(cmd, &report.Replay{}, "text")
 	return cmd
 }
