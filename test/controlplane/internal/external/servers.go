@@ -20,10 +20,6 @@ import (
 // cluster waits for a part, so no process is left behind.
 const killAfter = time.Second
 
-// reportProgress lets the watch cache prove that it is current. With etcd 3.4, some reads would otherwise wait three
-// seconds. As a flag, it would stop the versions of etcd that neither know nor need it.
-const reportProgress = "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=250ms"
-
 // Servers implements cluster.Servers with installed programs.
 type Servers struct{}
 
@@ -31,16 +27,14 @@ type Servers struct{}
 func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, error) {
 	client := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdPeer)
-	var env []string
-	if !setup.QuietEtcd {
-		env = append(env, reportProgress)
-	}
+	// As a flag, this would stop the versions of etcd that neither know nor need it.
+	progress := "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=" + setup.EtcdProgress.String()
 	return program("etcd", []string{
 		"--name=controlplane", "--data-dir=" + setup.Home.EtcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=controlplane=" + peer,
 		fmt.Sprintf("--unsafe-no-fsync=%t", !setup.Fsync),
-	}, env...), nil
+	}, progress), nil
 }
 
 // APIServer implements cluster.Servers.
