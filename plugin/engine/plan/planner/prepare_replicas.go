@@ -25,6 +25,8 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 	case s.Strategy.ReplicasOnCreation != nil:
 		c.left = append(c.left, p)
 	case !desired.OK && !live.OK:
+	case !desired.OK && isCountHandedOver(c):
+		c.left = append(c.left, p)
 	case !desired.OK:
 		keeps, err := mustKeepCount(ctx, s, live.V)
 		if err != nil {
@@ -54,6 +56,13 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// isCountHandedOver reports whether an autoscaler has taken over a count that the last apply had set. It may do so between
+// the plan and the write, and both plans must then be the same.
+func isCountHandedOver(c *comparison) bool {
+	p := replicasPath()
+	return fields.Lookup(c.applied, p).OK && isOwnedByAutoscaler(c.ownership) && !compare.Holds(c.ownership.Owned(), p)
 }
 
 // leaveUnownedReplicas leaves a count without a manager if an autoscaler explains it. After a workload was scaled
