@@ -170,7 +170,8 @@ func (w *testbed) readContent(t *testing.T) map[string]string {
 			list, err := w.client.Resource(gvr).Namespace(w.id+suffix).List(t.Context(), metav1.ListOptions{})
 			require.NoError(t, err)
 			for _, u := range list.Items {
-				if u.GetDeletionTimestamp() == nil && u.GetName() != "kube-root-ca.crt" {
+				isBookkeeping := u.GetName() == "kube-root-ca.crt" || strings.HasPrefix(u.GetName(), "tazuna-secret-history-")
+				if u.GetDeletionTimestamp() == nil && !isBookkeeping {
 					key := fmt.Sprintf("%s ID%s/%s", gvr.Resource, suffix, u.GetName())
 					content[key] = fmt.Sprint(u.Object["data"], object.Field(u.Object, "spec", "selector"), object.Field(u.Object, "spec", "replicas"))
 				}
