@@ -12,18 +12,16 @@ import (
 )
 
 // A package is compiled again if any of its dependencies has another version. One old
-// golang.org/x/sys costs minutes in every first build.
-func TestNestedModulesShareCompiledPackages(t *testing.T) {
+// golang.org/x/sys costs minutes in every first build. test/helm can't share them: Helm needs its own client-go.
+func TestControlPlaneSharesCompiledPackages(t *testing.T) {
 	files := textFiles(t)
 	ours := requiredVersions(files["go.mod"])
 	require.NotEmpty(t, ours)
-	for _, name := range []string{"test/controlplane/go.mod", "test/helm/go.mod"} {
-		theirs := requiredVersions(files[name])
-		require.NotEmpty(t, theirs, name)
-		for module, version := range theirs {
-			if wanted, shared := ours[module]; shared {
-				assert.Equal(t, wanted, version, "%s: %s has another version in go.mod", name, module)
-			}
+	theirs := requiredVersions(files["test/controlplane/go.mod"])
+	require.NotEmpty(t, theirs)
+	for module, version := range theirs {
+		if wanted, shared := ours[module]; shared {
+			assert.Equal(t, wanted, version, "test/controlplane: %s has another version in go.mod", module)
 		}
 	}
 }
