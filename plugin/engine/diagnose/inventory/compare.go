@@ -120,15 +120,8 @@ func (c Comparison) compareBodies(
 	live map[state.Key]Found,
 	out *facts.ManifestDrift,
 ) error {
-	policy := planner.ManifestPolicy()
-	policy.Rules = c.Rules
-	policy.Refresh = true
-	policy.FieldManager = fieldManager(rec)
+	policy := c.newPolicy(rec)
 	if rec.IsOfHelm {
-		policy.InfersFromOwners = true
-		policy.KeepsDerivedFields = true
-		policy.KeepsHeadless = true
-		policy.IgnoreSchema = true // Helm has applied them
 		c.Masker = c.Masker.With(listLiveWithSecrets(rec, live)...)
 	}
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, Masker: c.Masker, ToolVersion: c.ToolVersion}
@@ -174,6 +167,20 @@ func (c Comparison) compareBodies(
 		out.Objects = append(out.Objects, found)
 	}
 	return errors.Join(current.Failed()...)
+}
+
+func (c Comparison) newPolicy(rec *state.Record) planner.Policy {
+	policy := planner.ManifestPolicy()
+	policy.Rules = c.Rules
+	policy.Refresh = true
+	policy.FieldManager = fieldManager(rec)
+	if rec.IsOfHelm {
+		policy.InfersFromOwners = true
+		policy.KeepsDerivedFields = true
+		policy.KeepsHeadless = true
+		policy.IgnoreSchema = true // Helm has applied them
+	}
+	return policy
 }
 
 // listLiveWithSecrets returns the live objects of the entries with secret values.
