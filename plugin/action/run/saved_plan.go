@@ -66,7 +66,7 @@ func (f *builtFiles) makePlanFile(
 		Releases:    f.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
-		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply",
+		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a secret value: set %s to a secret of at least %d bytes, both here and for apply",
 			err, PlanKeyVariable, minPlanKey)
 	}
 	if err != nil {

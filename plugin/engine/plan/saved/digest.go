@@ -54,13 +54,12 @@ func (d Digester) digest(values ...any) (string, error) {
 }
 
 // hasSecrets reports whether an object has masked values. An object without a kind counts as secret,
-// since the masker treats it like a Secret. A password doesn't count, since a cluster only gets its key with
-// the first apply that needs one.
+// since the masker treats it like a Secret.
 func (d Digester) hasSecrets(body map[string]any) bool {
 	if len(body) == 0 {
 		return false
 	}
-	masker := d.Masker.WithoutPasswords()
+	masker := d.Masker
 	masker.Show = false
 	return masker.HasRuleFor(body) || !object.Equal(masker.One(body), body)
 }

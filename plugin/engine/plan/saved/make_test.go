@@ -40,6 +40,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 	for name, text := range map[string]string{
 		"a Secret":       login,
 		"a Secret's key": "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {}}",
+		"a password":     "{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x}, data: {DB_PASSWORD: correct-horse}}",
 		"a copy of the last apply": `{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x,
 			annotations: {kubectl.kubernetes.io/last-applied-configuration: "{}"}}}`,
 		"an object that declares itself sensitive": "{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x, annotations: {werf.io/sensitive: \"true\"}}, data: {a: b}}",
