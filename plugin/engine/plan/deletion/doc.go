@@ -13,7 +13,7 @@
 //	finalizers.go          a CRD or a custom resource whose objects still need their controller
 //	staying_claims.go      the bound PVCs that outlive their workloads
 //	kept_secrets.go        the Secrets that stay with them, and return with the next installation
-//	renamed_secrets.go     the Secrets whose values a rename would lose
+//	lost_values.go         the Secrets whose values a PVC in use would lose
 //	advice.go              the command that keeps a refused object
 //	unknown.go             what happens if one of these can't read something
 //

@@ -63,11 +63,15 @@ func (f *claimFates) keepSecrets(ctx context.Context, m *plan.Manifest, departin
 		}
 	}
 	left = sortClaims(left)
-	readRename := sync.OnceValue(func() rename { return f.newRename(m.Name, departing) })
+	readLosses := sync.OnceValue(func() *valueLosses { return f.newValueLosses(m.Name, departing) })
 	for _, o := range slice.Filter(departing, f.mayHavePassword) {
-		claims := left
-		if len(passedOn) > 0 && readRename().losesValues(o) {
-			claims = slices.Concat(left, passedOn)
+		claims := slices.Clone(left)
+		for _, reader := range readLosses().listLosingReaders(o) {
+			if reader.IsRemovedFromFiles() {
+				claims = append(claims, passedOn...)
+			} else {
+				claims = append(claims, f.listStayingClaims(ctx, reader)...)
+			}
 		}
 		secret := f.newKeptSecret(ctx, m, o.Ref, o.Live, claims)
 		if len(secret.Claims) > 0 {
@@ -229,7 +233,7 @@ func (f *claimFates) describeKept(m *plan.Manifest) plan.Finding {
 		text += ". To delete them with the data: " + f.spellDeletions(m.Name, slices.Concat(idleClaims, idleSecrets))
 	}
 	if replaced, _ := listRefs(slice.Filter(m.KeptSecrets.Secrets, hasUsedClaim)); len(replaced) > 0 {
-		text += ". Another workload uses that data, and may need the old values. If it doesn't: " + f.spellDeletions(m.Name, replaced)
+		text += ". A workload still uses that data, and may need the old values. If it doesn't: " + f.spellDeletions(m.Name, replaced)
 	}
 	return plan.Caution(plan.TypeDeletion, "%s", text).In(m.Name).About(slices.Concat(secrets, claims)...)
 }

@@ -45,3 +45,31 @@ func TestARenameKeepsTheValuesThatItWouldLose(t *testing.T) {
 		})
 	}
 }
+
+func TestAWorkloadKeepsTheSecretThatItStopsReading(t *testing.T) {
+	const generated = `data: {password: bmV3}`
+	for name, test := range map[string]struct {
+		claim, old, next, nextData string
+		want                       []string
+	}{
+		"a new password":         {claim: boundClaim, old: "a", next: "b", nextData: generated, want: []string{"kept a: data"}},
+		"a Secret of the user":   {claim: boundClaim, old: "a", next: "b", want: []string{"kept a: data"}},
+		"the same password":      {claim: boundClaim, old: "a", next: "b", nextData: password},
+		"a PVC without data":     {claim: claimSpec, old: "a", next: "b", nextData: generated},
+		"an edit with kustomize": {claim: boundClaim, old: "a-7hk2m9bt4c", next: "b-g5f8d6c2kk", nextData: generated},
+		"it is still read":       {claim: boundClaim, old: "a", next: "a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &testbed{t: t}
+			w.add("PersistentVolumeClaim/data", test.claim)
+			server := write(w.add("Deployment/db", newServer(test.old)), plan.OpUpdate)
+			server.Desired.Body = (&testbed{t: t}).add("Deployment/db", newServer(test.next)).Live
+			server.Request.Send = server.Desired.Body
+			objects := []*plan.Object{server, w.add("Secret/"+test.old, password), w.add("Secret/unread", `data: {token: eA1=}`)}
+			if test.nextData != "" {
+				objects = append(objects, write(w.add("Secret/"+test.next, test.nextData), plan.OpNone))
+			}
+			assert.Equal(t, test.want, summarize(w.checkManifest(nil, objects...)))
+		})
+	}
+}
