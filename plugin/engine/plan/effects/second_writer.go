@@ -47,7 +47,7 @@ func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []
 	switch {
 	case len(written) == 0:
 		return nil
-	case c.ScalesUp() && kinds.CountReplicas(c.Before) <= 1 && replicas > 1:
+	case startsSharing(c):
 		return cv.reportExclusiveClaim(ctx, c.Ref, written, func(claim string) finding {
 			return warn(c.Ref, "gets more replicas, which all write to the ReadWriteOnce PVC %s. %s. Keep one replica. %s",
 				claim, secondWriterOutcomes, secondWriterConsent)
@@ -68,6 +68,17 @@ func (cv *clusterView) checkSecondWriter(ctx context.Context, c *view.Change) []
 		return inform(c.Ref, "would have two Pods on the ReadWriteOnce PVC %s in each later rollout. %s", claim, secondWriterRemedy)
 	})
 	return slice.Reject(notes, func(f finding) bool { return f.severity == plan.SeverityNotChecked }) // a note needs no permission
+}
+
+// startsSharing reports whether a workload goes from at most one replica to several. If a user has only stopped the
+// applied replicas, they have shared their PVCs before.
+func startsSharing(c *view.Change) bool {
+	before := kinds.CountReplicas(c.Before)
+	isScaledByHand := func(d plan.Difference) bool { return d.Verdict == plan.VerdictDrift && d.Under("spec.replicas") }
+	if before == 0 && slices.ContainsFunc(c.Differences, isScaledByHand) {
+		return false
+	}
+	return c.ScalesUp() && before <= 1 && kinds.CountReplicas(c.After) > 1
 }
 
 // listSharedWrittenClaims leaves out the PVCs that each Pod of a StatefulSet has for itself.

@@ -3,6 +3,8 @@ package effects
 import (
 	"strings"
 	"testing"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
 func TestReplicasOnOneClaim(t *testing.T) {
@@ -19,10 +21,22 @@ func TestReplicasOnOneClaim(t *testing.T) {
 	scale := func(from, to string, want ...string) scenario {
 		return scenario{files: writer(from) + dataClaim, edits: texts("replicas: "+from, "replicas: "+to), want: want}
 	}
+	byHand := func(s scenario) scenario {
+		s.editPlan = func(p *plan.Plan) {
+			for _, o := range p.Objects {
+				for i := range o.Differences {
+					o.Differences[i].Verdict = plan.VerdictDrift
+				}
+			}
+		}
+		return s
+	}
 	accepting := strings.Replace(writer("2"), "web spec", "web meta: {annotations: {tazuna.pepabo.com/accept-effect: second-writer}}, spec", 1)
 	checkScenarios(t, "second-writer", map[string]scenario{
 		"1 to 2":                 scale("1", "2", scaled),
 		"0 to 2":                 scale("0", "2", scaled),
+		"0 by hand, back to 2":   byHand(scale("0", "2")),
+		"1 by hand, back to 2":   byHand(scale("1", "2", scaled)),
 		"0 to 1":                 scale("0", "1"),
 		"2 to 3":                 scale("2", "3"),
 		"new with 1":             {added: writer("1") + dataClaim, want: texts(rolled)},
