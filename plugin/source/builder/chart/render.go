@@ -29,7 +29,8 @@ func (c *Chart) Render(ctx context.Context, r Request) (*Result, error) {
 }
 
 // render repeats the random text of hashed files. If a file makes other calls in its second rendering, a call may have
-// got the text of another one. Then it renders again, and such files repeat nothing.
+// got the text of another one. Then it renders again, and such files repeat nothing. Their checksums change in each
+// run, as with Helm.
 func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 	generating := &generators{sample: r.Sample, pins: r.Pins.selectFor(r), hashed: newHashedFiles(nil)}
 	result, err := c.renderWith(ctx, r, generating)
