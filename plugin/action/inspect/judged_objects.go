@@ -25,6 +25,8 @@ type judgedObject struct {
 	live   *unstructured.Unstructured
 	at     time.Time
 
+	// command prints the status of this object alone.
+	command string
 	steps   []string
 	images  liveImages
 	scaled  string
@@ -64,6 +66,7 @@ func (r *Set) judgeObjects(
 		found := live[e.Key]
 		o := judgedObject{record: rec, live: found.Object, at: now, scaled: scaled[e.Key], steps: cause.Steps(found.Object)}
 		o.ObjectStatus = inventory.Judge(e, found, r.newJudge(ctx, reader, found))
+		o.command = r.Target(rec.Address()).ObjectCommand("status", e.Key.Kind, e.Key.Namespace, e.Key.Name)
 		o.Reason = mask.ScrubValue(comparison.Masker, o.Reason)
 		o.images = r.findLiveImages(comparison.Masker, e, found.Object)
 		if r.pod == nil {

@@ -106,7 +106,7 @@ func (r *Set) judge(
 		commands := cause.Commands{Builder: r.Commands(), ForObject: t.ObjectCommand}
 		judged := r.judged[m.Record.Address()]
 		for j, o := range listObjects(m) {
-			o.Command = t.ObjectCommand("status", o.Kind, o.Namespace, o.Name)
+			o.Command = judged[j].command
 			explainObject(o, judged[j].steps, r.causes[o.Key], commands, m.Remedies)
 			if c := r.causes[o.Key]; c != nil {
 				o.BrokenSince = c.FindBreak(o.Live, o.Failed, r.Loader.Clock.Now())

@@ -27,6 +27,12 @@ type warningsCache struct {
 	wasAllReady bool
 }
 
+// isDue reports whether the search must be repeated. It skips objects that aren't ready, so the first status in which
+// all are ready needs a new one.
+func (c warningsCache) isDue(now time.Time, isAllReady bool) bool {
+	return !now.Before(c.expires) || (isAllReady && !c.wasAllReady)
+}
+
 // statusReader reads and masks the Pods, events and owned objects for one status.
 type statusReader struct {
 	pods      *pods.Reader
@@ -52,7 +58,7 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) s
 	}
 	namespaces.Delete("")
 	start := r.Loader.Clock.Now()
-	if start.Before(r.warningsCache.expires) && isAllReady == r.warningsCache.wasAllReady {
+	if !r.warningsCache.isDue(start, isAllReady) {
 		return r.newLook(ctx, pods.NewReader(r.Client), sets.List(namespaces))
 	}
 	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), sets.List(namespaces))
