@@ -15,8 +15,9 @@ func (w *testbed) follow(t *table) error {
 		events = 30
 		pause  = 300 * time.Millisecond // the plugin joins events that come sooner
 		start  = 3 * time.Second
-		// maxShare limits an event, relative to a whole status.
-		maxShare = 0.1
+		// maxShare limits an event, relative to a whole status. An event costs more if the plugin sees it before the
+		// Deployment's controller does, since it then searches why the Deployment isn't ready.
+		maxShare = 0.2
 	)
 	file, err := w.mixed(name, 1000, 1)
 	if err != nil {

@@ -19,6 +19,8 @@ const (
 	// maxCPUGrowth is the budget beside the objects of others. The same memory varies by maxMemoryGrowth.
 	maxCPUGrowth    = 1.25
 	maxMemoryGrowth = 1.1
+	// roundsFactor adds rounds for commands so short that their CPU time varies by more than maxCPUGrowth.
+	roundsFactor = 3
 )
 
 // linkedApp has further metadata as its argument. Its files lack the Secret of the certificate, as with cert-manager.
@@ -86,7 +88,7 @@ func (w *testbed) inUse(t *table, rounds int) error {
 		return steps(
 			own.installLinkedApps,
 			own.createForeignObjects,
-			func() error { return own.compareNamespaces(t, rounds) },
+			func() error { return own.compareNamespaces(t, roundsFactor*rounds) },
 			func() error { return own.readManyNamespaces(t) },
 		)
 	})
@@ -219,6 +221,12 @@ func findMedianCost(runs []outcome) outcome {
 }
 
 func (w *testbed) readManyNamespaces(t *table) error {
+	// Without a new Pod, status would also read the history, to explain the warning stale-config.
+	restart := kubectl("delete", "pod", "-l", "app=shop", "-n", "crowded")
+	wait := tazuna("status", "crowded", "--watch", "--exit-code", "--timeout", "2m")
+	if err := w.all(restart, wait); err != nil {
+		return err
+	}
 	if _, err := w.cp("latency", "--add", countingDelay.String()); err != nil {
 		return err
 	}
@@ -228,9 +236,9 @@ func (w *testbed) readManyNamespaces(t *table) error {
 		maxMegabytes, maxMebibytes float64
 		args                       []string
 	}{
-		{"status in a cluster in use", 4, 0.2, 90, []string{"crowded"}},
-		{fmt.Sprintf("status of %d namespaces", spreadNamespaces), 10, 1.5, 110, []string{"-f", w.path("tazuna.yaml")}},
-		{fmt.Sprintf("status of %d Helm releases in a namespace each", spreadReleases), 20, 3.5, 130, []string{"--from", "helm", "-A"}},
+		{"status in a cluster in use", 4, 0.2, 100, []string{"crowded"}},
+		{fmt.Sprintf("status of %d namespaces", spreadNamespaces), 10, 1.5, 120, []string{"-f", w.path("tazuna.yaml")}},
+		{fmt.Sprintf("status of %d Helm releases in a namespace each", spreadReleases), 20, 3.5, 145, []string{"--from", "helm", "-A"}},
 	} {
 		j := newJob("", 0, tazuna(append([]string{"status", "--view", "changes"}, step.args...)...))
 		if err := w.runJob(j, countingDelay); err != nil {

@@ -24,7 +24,7 @@ func (w *testbed) text(t *table) error {
 		if err != nil {
 			return err
 		}
-		best, err := w.measureFastest(3, tazuna("diff", "-f", after, "--against", before))
+		best, err := w.measureFastest(3, tazuna("diff", "-f", after, "--against", before, "--view", "text"))
 		if err != nil {
 			return err
 		}
@@ -34,7 +34,7 @@ func (w *testbed) text(t *table) error {
 		}
 		r := newRow(fmt.Sprintf("text diff of %d lines, %s, best of 3", longText, what.name), got)
 		r.seconds(1)
-		r.memory(150)
+		r.memory(190)
 		t.add(r)
 	}
 	return nil
