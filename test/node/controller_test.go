@@ -26,6 +26,12 @@ case "$*" in
 esac
 `
 
+const (
+	workerScript = "{{ if gt (int .Values.replicas) 2 }}echo too many replicas; exit 7; {{ end }}touch /tmp/started; sleep 3600"
+	// Without a probe, a busy kubelet reports a container as ready that is about to crash.
+	workerProbe = "readinessProbe: {exec: {command: [test, -e, /tmp/started]}, periodSeconds: 1}"
+)
+
 const application = `
 apiVersion: deckhouse.io/v1alpha1
 kind: PackageRepository
@@ -87,7 +93,7 @@ func (s *scenario) pushPackage() string {
 	s.tazuna(0, "packages", "init", "shop", "--dir", filepath.Join(dir, "shop"))
 	for file, text := range map[string]string{
 		"shop/templates/worker.yaml": strings.ReplaceAll(newWorkload("Deployment", "d8a-shop-worker",
-			runs("{{ if gt (int .Values.replicas) 2 }}echo too many replicas; exit 7; {{ end }}sleep 3600")), "IMAGE", strconv.Quote(s.variable("TAZUNA_NODE_BUSYBOX"))),
+			runs(workerScript, workerProbe)), "IMAGE", strconv.Quote(s.variable("TAZUNA_NODE_BUSYBOX"))),
 		"shop/hooks/tick":          orphanHook,
 		"shop/images_digests.json": fmt.Sprintf(`{"server": %q}`, s.copyBusyBox(repository+"/shop", login, registry.Scheme == "http")),
 		"config.json":              fmt.Sprintf(`{"auths": {%q: {"username": %q, "password": %q}}}`, registry.Host, login.Username, login.Password),
