@@ -23,6 +23,9 @@ func countBytes(t *testing.T, wantCode int, args ...string) float64 {
 	t.Helper()
 	env := cli.SystemEnv("test", func(int) {})
 	env.Out, env.ErrOut = io.Discard, io.Discard
+	// Two collections empty every sync.Pool, so that each run pays the same for its buffers.
+	runtime.GC()
+	runtime.GC()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	code, message := env.Execute(command.NewRoot(env), args)
