@@ -120,7 +120,7 @@ func TestBrokenLinks(t *testing.T) {
 	const service = "Service s spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}\n"
 	deployment, site := web("Deployment", httpPort+", livenessProbe: {httpGet: {port: http}}", ""), ingress+service+"Secret tls\n"
 	user, otherSecret := web("Deployment", "", "serviceAccountName: a")+"ServiceAccount a\n", texts("secretName: tls", "secretName: next")
-	rights, powerless := grant("a", "get", "pods"), "warning Deployment n/web loses all its permissions: ServiceAccount "
+	rights, powerless := grant("a", "get", "pods"), "info Deployment n/web loses all its permissions: ServiceAccount "
 	checkScenarios(t, "broken-link", map[string]scenario{
 		"deleted":             {files: site, edits: texts(service, ""), want: texts("warning Ingress n/i loses its default backend: Service s is deleted")},
 		"other port":          {files: site, edits: texts("port: 80", "port: 81"), want: texts("warning Ingress n/i loses its default backend: Service s has no port 80")},

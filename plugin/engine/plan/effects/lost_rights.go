@@ -86,7 +86,8 @@ func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*view.Change {
 	return accounts
 }
 
-// findLostRights reports the workloads whose account has rights now, and none after the plan.
+// findLostRights notes the workloads whose account has rights now, and none after the plan. Nothing shows whether
+// their Pods use those rights.
 func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	accounts := s.findEndangeredAccounts()
 	namespaces := sets.New[string]()
@@ -117,17 +118,12 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 		residents, err := s.listResidents(ctx, namespace)
 		s.noteFailure(err) // the workloads of the plan are still judged
 		for _, ref := range sortRefs(residents) {
-			spec := fields.MapAt(residents[ref].after, "spec")
 			old := readAccount(ref, fields.MapAt(residents[ref].before, "spec"))
-			account := readAccount(ref, spec)
+			account := readAccount(ref, fields.MapAt(residents[ref].after, "spec"))
 			if accounts[account] == nil || s.hasRights(ctx, after, account) || !s.hasRights(ctx, before, old) {
 				continue
 			}
-			// The author has given up the token, or the old account together with its rights.
-			isIntended := spec["automountServiceAccountToken"] == false ||
-				(old != account && len(after.roles[old]) == 0)
-			f := warn(ref, "loses all its permissions: ServiceAccount %s will have none",
-				account.Name).causedBy(accounts[account]...).noteIf(isIntended)
+			f := inform(ref, "loses all its permissions: ServiceAccount %s will have none", account.Name).causedBy(accounts[account]...)
 			f.mayRepeat = true
 			out = append(out, f)
 		}
