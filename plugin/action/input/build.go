@@ -39,6 +39,8 @@ type BuildOptions struct {
 	Images map[string]override.Images
 	// Values replace the overrides of the source for the charts of some manifests.
 	Values map[string]override.Values
+	// Deployed has the keys of --set and its variants that had an effect in the deployed revision of each manifest.
+	Deployed map[string][]string
 	// NeedsUnselected decides from the selected manifests whether the others are built. If it is nil, they are.
 	// See builder.Builder.MaySkip for the parts that are built anyway.
 	NeedsUnselected func(selected []builder.Result) bool
@@ -83,7 +85,7 @@ func (loader *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Bu
 			return nil, err
 		}
 	}
-	if err := loader.checkOverrides(l, out.Results, acceptsMistakes); err != nil {
+	if err := loader.checkOverrides(l, out.Results, o.Deployed, acceptsMistakes); err != nil {
 		return nil, err
 	}
 	out.Rules, err = rules.Defaults()

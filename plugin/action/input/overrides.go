@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -82,7 +83,7 @@ func (l *Loaded) checkSingleChart(manifests []string) error {
 }
 
 // checkOverrides returns an error for each override that matches nothing in the selected manifests.
-func (loader *Loader) checkOverrides(l *Loaded, results []builder.Result, isLenient bool) error {
+func (loader *Loader) checkOverrides(l *Loaded, results []builder.Result, deployed map[string][]string, isLenient bool) error {
 	if l.Source.isBaseline {
 		return nil // it may be older than an image or a key
 	}
@@ -105,10 +106,8 @@ func (loader *Loader) checkOverrides(l *Loaded, results []builder.Result, isLeni
 		case len(charts) == 0:
 			errs = append(errs, fmt.Errorf("%s matches nothing: no selected manifest has a chart", item))
 		default:
-			reason := results[slices.IndexFunc(results, func(r builder.Result) bool {
-				return r.HasCharts
-			})].UnusedOverrides[item]
-			errs = append(errs, loader.checkUnusedKey(item, reason, isLenient))
+			r := results[slices.IndexFunc(results, func(r builder.Result) bool { return r.HasCharts })]
+			errs = append(errs, loader.checkUnusedKey(item, r.UnusedOverrides[item], deployed[r.Manifest], isLenient))
 		}
 	}
 	return errors.Join(errs...)
@@ -142,12 +141,21 @@ func (l *Loaded) ListUnmatchedImages(results []builder.Result) (names []string) 
 	return names
 }
 
-// checkUnusedKey only makes a note with --lenient, since a shared pipeline passes the same keys to every chart.
-func (loader *Loader) checkUnusedKey(item override.Item, reason string, isLenient bool) error {
-	if !isLenient {
-		return fmt.Errorf("%s matches nothing: %s\ncorrect the key, or use --lenient to ignore it", item, reason)
+// checkUnusedKey only refuses a key that seems misspelt, or whose setting the run would lose. Deploy scripts keep
+// passing keys that their charts dropped long ago.
+func (loader *Loader) checkUnusedKey(item override.Item, unused chart.UnusedKey, deployed []string, isLenient bool) error {
+	text := fmt.Sprintf("%s matches nothing: %s", item, unused)
+	hadEffect := slices.Contains(deployed, item.Key)
+	switch {
+	case unused.Nearest == nil && !hadEffect:
+		loader.report(plan.Note(plan.TypeUnusedValue, "%s", text))
+	case isLenient:
+		loader.report(plan.Caution(plan.TypeUnusedValue, "%s", text))
+	case hadEffect:
+		return fmt.Errorf("%s\nthe key had an effect in the deployed revision: pass its new name, or use --lenient to ignore it", text)
+	default:
+		return fmt.Errorf("%s\ncorrect the key, or use --lenient to ignore it", text)
 	}
-	loader.report(plan.Caution(plan.TypeUnusedValue, "%s matches nothing: %s", item, reason))
 	return nil
 }
 

@@ -27,6 +27,19 @@ func (f *builtFiles) listOverrides(manifest string) []override.Item {
 	})
 }
 
+// listDeployedKeys returns the keys of --set and its variants that the charts used in the last run, by manifest.
+func (f *builtFiles) listDeployedKeys() map[string][]string {
+	keys := map[string][]string{}
+	for manifest, rec := range f.set.records {
+		for _, name := range rec.LastRun.Overrides {
+			if item := override.ParseName(name); item.IsSet() {
+				keys[manifest] = append(keys[manifest], item.Key)
+			}
+		}
+	}
+	return keys
+}
+
 // describeOverrides returns the overrides for the revision of a manifest.
 func (f *builtFiles) describeOverrides(manifest string) (all []history.Override) {
 	for _, item := range f.listOverrides(manifest) {

@@ -233,6 +233,7 @@ func (f *builtFiles) build(ctx context.Context) error {
 		History:    f.releases().History,
 		Images:     deployed,
 		Values:     values,
+		Deployed:   f.listDeployedKeys(),
 
 		NeedsUnselected: f.needsUnselected,
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/secretsource"
 )
@@ -82,7 +83,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s",
 			m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
-	b.collected = &collected{unused: map[override.Item]string{}}
+	b.collected = &collected{unused: map[override.Item]chart.UnusedKey{}}
 	b.secretGenerators = &secretGenerators{}
 	set, err := t.build(ctx, b, m)
 	var skipped []object.Object

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/secretsource"
 )
@@ -25,7 +26,7 @@ type collected struct {
 	matched        []override.Item
 	replacedImages []string
 	// unused has the reasons why charts don't use keys of --set.
-	unused    map[override.Item]string
+	unused    map[override.Item]chart.UnusedKey
 	hasCharts bool
 }
 

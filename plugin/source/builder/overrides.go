@@ -62,7 +62,7 @@ func (b Builder) matchValues(unused []chart.UnusedKey) []override.Key {
 	for _, k := range b.Overrides.Values.Keys {
 		i := slices.IndexFunc(unused, func(u chart.UnusedKey) bool { return isBelow(k, u.Path) })
 		if i >= 0 {
-			b.collected.unused[k.Item] = unused[i].String()
+			b.collected.unused[k.Item] = unused[i]
 		} else {
 			given.Keys = append(given.Keys, k)
 		}

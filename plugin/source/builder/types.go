@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
@@ -152,7 +153,7 @@ type Result struct {
 	// ReplacedImages are the images of the files that overrides have replaced. An image may be repeated.
 	ReplacedImages []string
 	// UnusedOverrides has the reason for each key of --set or --set-string that a chart doesn't use.
-	UnusedOverrides map[override.Item]string
+	UnusedOverrides map[override.Item]chart.UnusedKey
 	// HasCharts is set if the manifest has rendered a chart, even in a kustomization.
 	HasCharts bool
 	// IsIncomplete is set if Builder.MaySkip has left out a chart, a kustomization or a file. Objects and Releases are incomplete then.
@@ -192,6 +193,10 @@ func (r *Result) Add(part Result) {
 	r.SecretFiles = append(r.SecretFiles, part.SecretFiles...)
 	r.SecretGenerators = append(r.SecretGenerators, part.SecretGenerators...)
 	r.Overrides = append(r.Overrides, part.Overrides...)
+	if r.UnusedOverrides == nil {
+		r.UnusedOverrides = map[override.Item]chart.UnusedKey{}
+	}
+	maps.Copy(r.UnusedOverrides, part.UnusedOverrides)
 	r.ReplacedImages = append(r.ReplacedImages, part.ReplacedImages...)
 }
 
