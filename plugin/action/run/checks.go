@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -11,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
@@ -122,7 +124,10 @@ func (f *builtFiles) describeNamespaces(ctx context.Context, p *plan.Plan, allow
 		Sources:        map[string]string{},
 		FindRepository: f.newRepositoryFinder(ctx),
 		HasPlainFiles:  map[string]bool{},
+		HasTazunaFile:  f.conn.loaded.File.DescribesProject,
 		AllowsMove:     allowsMove,
+
+		AllNameNamespace: !slices.ContainsFunc(slices.Collect(maps.Values(f.built)), func(b *targeting.Built) bool { return b.FollowsNamespace }),
 	}
 	for _, in := range n.Inputs {
 		declared, _ := f.conn.loaded.File.FindManifest(in.Manifest) // a removed manifest has no type

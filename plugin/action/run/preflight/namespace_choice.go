@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -21,6 +22,9 @@ func (n Namespaces) checkNamespaceChoice() error {
 			return err
 		}
 	}
+	if err := n.checkContradictions(); err != nil {
+		return err
+	}
 	ignored := n.describeIgnoredNamespace()
 	if len(ignored) == 0 {
 		return nil
@@ -33,6 +37,33 @@ func (n Namespaces) checkNamespaceChoice() error {
 		}
 	}
 	return nil
+}
+
+// checkContradictions refuses the objects of -f and -k that name another namespace than -n, as kubectl does. Otherwise
+// a run for a preview could change an object of production.
+func (n Namespaces) checkContradictions() error {
+	var lines []string
+	typed := ""
+	for _, o := range n.Plan.Objects {
+		if n.contradictsFlag(o) {
+			typed = n.Targets[o.Manifest].TypedNamespace
+			lines = append(lines, fmt.Sprintf("%s: %s %s has the namespace %s", o.Desired.Origin, o.Ref.Kind, o.Ref.Name, o.Ref.Namespace))
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	advice := "remove metadata.namespace from the files"
+	if n.AllNameNamespace {
+		advice += ", or omit -n"
+	}
+	return fmt.Errorf("-n %s contradicts the files: %s\n%s", typed, advice, strings.Join(wording.Shorten(lines, maxNames), "\n"))
+}
+
+func (n Namespaces) contradictsFlag(o *plan.Object) bool {
+	typed := n.Targets[o.Manifest].TypedNamespace
+	isElsewhere := typed != "" && o.Ref.Namespace != "" && o.Ref.Namespace != typed
+	return isElsewhere && !n.HasTazunaFile && n.HasPlainFiles[o.Manifest] && !o.IsRemovedFromFiles() && !n.isRecorded(o)
 }
 
 func (n Namespaces) isRecorded(o *plan.Object) bool {

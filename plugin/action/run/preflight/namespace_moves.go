@@ -26,6 +26,10 @@ type Namespaces struct {
 	FindRepository func() string
 	// HasPlainFiles says whether kubectl could apply a manifest. Unlike kubectl, Helm accepts any -n.
 	HasPlainFiles map[string]bool
+	// HasTazunaFile is false if flags name the files.
+	HasTazunaFile bool
+	// AllNameNamespace is set if no object gets its namespace from -n.
+	AllNameNamespace bool
 	// AllowsMove is set by --change-namespace.
 	AllowsMove bool
 }
