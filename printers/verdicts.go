@@ -142,5 +142,8 @@ func RecreateNote(o report.Object) string {
 		return `to resolve: restore the live value in the files, or delete and recreate the object ` +
 			`with the annotation ` + plan.RecreateAnnotation + `: "true" (no flag does this for a ` + o.Kind + `). That may delete its data`
 	}
+	if o.RunsOnce() {
+		return `to resolve: restore the live value in the files, or run it again with the annotation ` + plan.RecreateAnnotation + `: "true"`
+	}
 	return "to resolve: restore the live value in the files, or delete and recreate the object with --recreate"
 }

@@ -46,5 +46,11 @@ func HoldsData(gk schema.GroupKind) bool {
 	}
 }
 
+// RunsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
+// run its new version.
+func RunsOnce(gk schema.GroupKind) bool {
+	return gk == kinds.Job || gk == kinds.Pod
+}
+
 // RecreateAnnotation allows replacing an object if the server refuses to update it.
 const RecreateAnnotation = "tazuna.pepabo.com/recreate"

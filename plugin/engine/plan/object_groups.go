@@ -78,6 +78,8 @@ type DryRun struct {
 	AwaitsBinding bool
 	// Rejection is set for OpError if the server refuses the update of an existing object.
 	Rejection Rejection
+	// HasTimedOut is set for OpError if a dry run got no answer in time.
+	HasTimedOut bool
 	// HelmFailure is set if the plan predicts Helm, and Helm can't write the object.
 	HelmFailure HelmFailure
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	invalid "k8s.io/apimachinery/pkg/util/validation/field"
@@ -107,4 +109,13 @@ func IsWebhookFailure(err error) bool {
 	text := err.Error()
 	return strings.Contains(text, "failed calling webhook") ||
 		(strings.Contains(text, "conversion webhook for") && strings.Contains(text, "failed"))
+}
+
+// IsTimeout reports whether the server, or a webhook behind it, didn't answer in time. A later request may succeed.
+func IsTimeout(err error) bool {
+	if apierrors.IsTimeout(err) || apierrors.IsServerTimeout(err) || utilnet.IsTimeout(err) {
+		return true
+	}
+	text := strings.ToLower(err.Error())
+	return IsWebhookFailure(err) && (strings.Contains(text, "deadline exceeded") || strings.Contains(text, "timeout exceeded"))
 }

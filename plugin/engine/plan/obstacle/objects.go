@@ -28,7 +28,7 @@ func findInObjects(p *plan.Plan, facts Facts) (found plan.Obstacles) {
 		case awaitsOwnAPI(p, o):
 			found = append(found, about(o, plan.Obstacle{Type: plan.ObstacleUnavailableAPI, Message: o.Failure().Error()}))
 		case o.Err != nil:
-			found = append(found, about(o, describeFailure(o, facts.IsPartial && p.FailOn.HasNamedCheck())))
+			found = append(found, about(o, describeFailure(o, p.FailOn, facts)))
 		case o.Op.IsRefusal():
 			found = append(found, about(o, describeRefusal(o, facts)))
 		}
@@ -55,8 +55,9 @@ func about(o *plan.Object, found plan.Obstacle) plan.Obstacle {
 	return found
 }
 
-// describeFailure is for an object that couldn't be planned. needsChanges is set if --fail-on must see all changes.
-func describeFailure(o *plan.Object, needsChanges bool) plan.Obstacle {
+// describeFailure is for an object that couldn't be planned.
+func describeFailure(o *plan.Object, failOn failon.List, facts Facts) plan.Obstacle {
+	needsChanges := facts.IsPartial && failOn.HasNamedCheck() // --fail-on must see all changes
 	found := plan.Obstacle{Type: plan.ObstacleFailed, Message: o.Failure().Error()}
 	_, isInvalid := errors.AsType[*plan.InvalidError](o.Err)
 	switch {
@@ -67,6 +68,11 @@ func describeFailure(o *plan.Object, needsChanges bool) plan.Obstacle {
 	case needsChanges && !o.IsRejected() && cluster.IsFailedRead(o.Err):
 		found.Type = plan.ObstacleFailedCheck
 		found.Remedy = "--fail-on can't check such a plan."
+	case o.DryRun.HasTimedOut && facts.IsPartial:
+		found.Remedy = repeat
+	case o.DryRun.HasTimedOut:
+		found.Type = plan.ObstacleFailedCheck
+		found.Remedy = repeat
 	}
 	return found
 }
@@ -88,6 +94,10 @@ func describeRefusal(o *plan.Object, facts Facts) plan.Obstacle {
 	case o.HasConflict():
 		found.Type = plan.ObstacleConflict
 		found.Remedy = "To keep the live values of a conflict, copy them into the files."
+	case o.Remedy == plan.Recreate && plan.RunsOnce(o.Ref.GroupKind()) && !facts.IsPartial:
+		found.Type = plan.ObstacleImmutable
+		found.Flags = nil // in a pipeline, --recreate would also let later runs replace Deployments
+		found.Remedy = fmt.Sprintf("To run a changed %s again, give it the annotation %s: \"true\" in your files.", o.Ref.Kind, plan.RecreateAnnotation)
 	case o.Op == plan.OpBlocked && len(o.Differences) > 0:
 		found.Type = plan.ObstacleImmutable
 		found.Remedy = "To keep an object that can't be updated, restore its live values in the files."

@@ -4,9 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -38,13 +37,18 @@ func recreateBlocked(ctx context.Context, s *subject) error {
 }
 
 // tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
-// object. Otherwise tryReplace changes nothing and returns the server's reason.
+// object. Otherwise tryReplace changes nothing and returns the server's reason. A timeout fails the object.
 func tryReplace(ctx context.Context, s *subject) (refusal string) {
 	asNew := s.comparison.sendAsNew
 	if asNew != nil {
 		s.Request.Send = asNew // admission would rewrite its own values again
 	}
-	if _, err := dryRunAsNew(ctx, s); err != nil {
+	_, err := dryRunAsNew(ctx, s)
+	if err != nil && apierror.IsTimeout(err) {
+		s.failAfterTimeout(err)
+		return ""
+	}
+	if err != nil {
 		return cmp.Or(describeRefusal(s, err), "no reason")
 	}
 	s.SetOp(plan.OpReplace, s.Reason)
@@ -61,7 +65,7 @@ func mayReplace(o *plan.Object, p Policy) bool {
 		return true
 	}
 	gk := o.Ref.GroupKind()
-	return (p.Recreate && !plan.HoldsData(gk)) || (p.RecreateRuns && runsOnce(gk))
+	return (p.Recreate && !plan.HoldsData(gk)) || (p.RecreateRuns && plan.RunsOnce(gk))
 }
 
 // explainKeptData returns why no annotation may replace an object that holds data, or "".
@@ -74,10 +78,4 @@ func explainKeptData(o *plan.Object, p Policy) string {
 		return "a rollback needs --prune-protected to delete a PVC"
 	}
 	return ""
-}
-
-// runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
-// run its new version.
-func runsOnce(gk schema.GroupKind) bool {
-	return gk == kinds.Job || gk == kinds.Pod
 }

@@ -33,9 +33,14 @@ const claimTemplateNote = "a new PVC template only applies to new PVCs. A replac
 // would help. Otherwise it fails.
 func blockRejected(ctx context.Context, s *subject) error {
 	err := s.comparison.dryRunErr
+	if err == nil {
+		return nil
+	}
+	isBlocked, probeErr := isOnlyRefusedAsUpdate(ctx, s, err)
 	switch {
-	case err == nil:
-	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, s, err):
+	case probeErr != nil:
+		s.failAfterTimeout(probeErr)
+	case isBlocked:
 		s.SetOp(plan.OpBlocked, describeRefusal(s, err))
 		s.DryRun.AwaitsBinding = awaitsBinding(s, apierror.Causes(err))
 		if isRuleDropped(s, err) {
@@ -55,6 +60,7 @@ func blockRejected(ctx context.Context, s *subject) error {
 		s.Fail(newUpdateError(s, err))
 		s.refusalErr = err
 		s.DryRun.Rejection = classifyRejection(s.Err, err)
+		s.DryRun.HasTimedOut = apierror.IsTimeout(err)
 	}
 	return nil
 }
@@ -94,15 +100,19 @@ func isRuleDropped(s *subject, err error) bool {
 
 // isOnlyRefusedAsUpdate reports whether the server refuses the body only as an update. A CEL rule
 // may return any message. For an unknown message it therefore dry-runs the body under another name.
-func isOnlyRefusedAsUpdate(ctx context.Context, s *subject, err error) bool {
-	if apierror.IsAdmissionDenied(err) {
-		return false // a replacement would bypass the rule
+// The error is a timeout of that dry run.
+func isOnlyRefusedAsUpdate(ctx context.Context, s *subject, refusalErr error) (bool, error) {
+	if !apierrors.IsInvalid(refusalErr) || apierror.IsAdmissionDenied(refusalErr) { // a replacement would bypass the rule
+		return false, nil
 	}
-	if apierror.MentionsImmutable(err) {
-		return true
+	if apierror.MentionsImmutable(refusalErr) {
+		return true, nil
 	}
-	_, err = dryRunAsNew(ctx, s)
-	return err == nil
+	_, err := dryRunAsNew(ctx, s)
+	if err != nil && apierror.IsTimeout(err) {
+		return false, err
+	}
+	return err == nil, nil
 }
 
 // newUpdateError prefers the file lines that don't match the schema to the server's text.

@@ -49,7 +49,7 @@ func keepAdmitted(ctx context.Context, s *subject) error {
 func findAdmitted(s *subject) (out []compare.Finding) {
 	c := s.comparison
 	// The template of a Job is immutable. So it needs no record, which applications and formats 1 and 2 lack.
-	isFrozen := runsOnce(s.Ref.GroupKind()) &&
+	isFrozen := plan.RunsOnce(s.Ref.GroupKind()) &&
 		s.recorded &&
 		apierrors.IsInvalid(c.dryRunErr) &&
 		(s.entry.UID == "" || s.entry.UID == string(s.UID))

@@ -121,6 +121,8 @@ func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
 		s.DryRun.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + quoteServer(s, apierror.Message(err))
 	case apierror.IsCurable(err): // a hook or a controller may create the missing object
 		s.DryRun.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + quoteServer(s, apierror.Message(err))
+	case apierror.IsTimeout(err):
+		s.failAfterTimeout(err)
 	default:
 		s.Fail(newCreateError(s, err))
 	}

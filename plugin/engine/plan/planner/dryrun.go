@@ -62,6 +62,12 @@ func isInterrupted(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
+// failAfterTimeout fails an object whose dry run got no answer, which says nothing about the object.
+func (s *subject) failAfterTimeout(err error) {
+	s.failAtOrigin(errors.New("its dry run has timed out: " + s.Scrub(err.Error())))
+	s.DryRun.HasTimedOut = true
+}
+
 // dryRunApply returns the object as the server would store it after a forced server-side apply. A
 // takeover uses a patch instead, because an apply wouldn't remove fields that the other tool still
 // owns. A refused request may be retried as a patch.

@@ -167,6 +167,11 @@ func (o Object) NeedsRecreateAnnotation() bool {
 	return plan.HoldsData(schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).GroupKind())
 }
 
+// RunsOnce reports whether the object is a Job or a bare Pod.
+func (o Object) RunsOnce() bool {
+	return plan.RunsOnce(schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).GroupKind())
+}
+
 // IsChartSecretChanged reports whether a chart changes a value of a Secret.
 func (o Object) IsChartSecretChanged() bool {
 	return o.Kind == kinds.Secret.Kind &&
