@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
@@ -49,7 +50,16 @@ func (compared *objectPlan) addEffects(ctx context.Context, finder effects.Finde
 	whole := compared.Plan
 	whole.Findings = append(whole.Findings.Remarks(), find(ctx, selected)...)
 	whole.Findings.Add(effects.CheckAnnotations(selected)...)
+	if compared.guardsHandEdits() {
+		whole.Findings.Add(preflight.WarnAboutHandEdits(selected)...)
+	}
 	return ctx.Err()
+}
+
+// guardsHandEdits reports whether the run applies the user's files, without --force-conflicts.
+func (compared *objectPlan) guardsHandEdits() bool {
+	policy := compared.result.Planner.Policy
+	return policy.IsWhole && !policy.ForceConflicts && !compared.conn.loaded.File.IsBuiltIn
 }
 
 // findEffects adds the effects of a run that only applies the selected objects.

@@ -36,12 +36,12 @@ func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 // AddFailOnFlag adds --fail-on. defaultText ends its help.
 func AddFailOnFlag(cmd *cobra.Command, list *failon.List, defaultText string) {
 	flags.For(cmd).Var(FailOnValue{list, failon.ListWords()}, FailOnFlag, "Exit with 3, before any write, if one of these checks finds something: "+
-		"warning (any warning), drift (overwritten live changes), added (fields that people added), "+
+		"warning (any warning), drift (any overwritten live change, also that of a controller), added (fields that people added), "+
 		"older-commit (files older than the deployed ones), hidden-tag (a change of the files that --keep-images or --keep-set ignores). "+
 		"You can also name a type of warning or note: "+strings.Join(failon.ListNames(failon.ClassEffect, failon.ClassWarning), ", ")+
 		". To accept one check and keep the others, write it like --fail-on=-data or --fail-on=-drift"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
-		flags.Briefly("Also stop on findings such as drift, or accept a warning, as in --fail-on=-data"))
+		flags.Briefly("Also stop on findings such as added, or accept a warning, as in --fail-on=-data"))
 }
 
 // AddFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.

@@ -50,6 +50,8 @@ type Difference struct {
 	Origin string `json:"origin,omitempty"`
 	// RestartsPods is set if writing the difference starts a rollout.
 	RestartsPods bool `json:"-"`
+	// IsByHand is set if writing the difference overwrites an edit that a person has made since the last apply.
+	IsByHand bool `json:"-"`
 	// Added is set in a report if the field was added by hand.
 	Added bool `json:"-"`
 }

@@ -92,6 +92,7 @@ func checkEdits(failOn failon.List, edits report.Edits, found plan.Obstacles) pl
 		o := newCheckObstacle(failon.Drift, fmt.Sprintf(
 			"the plan overwrites changes made in the cluster to %s (drift): to keep them, copy them into the files",
 			wording.List(edits.Overwritten, maxNames)))
+		found = slice.Reject(found, func(warning plan.Obstacle) bool { return warning.Check == failon.Drift }) // o has its objects
 		o.Manifests = edits.ManifestsWithOverwritten
 		for _, ref := range edits.Overwritten {
 			o.Objects = append(o.Objects, plan.EffectObject(ref))

@@ -53,7 +53,9 @@ func decide(c *comparison) decision {
 			out.hidden = append(out.hidden, c.newDifference(j))
 			continue
 		}
-		out.shown = append(out.shown, c.newDifference(j))
+		shown := c.newDifference(j)
+		shown.IsByHand = c.overwritesHandEdit(j)
+		out.shown = append(out.shown, shown)
 		out.force = out.force ||
 			j.overrules ||
 			j.verdict == plan.VerdictDrift ||

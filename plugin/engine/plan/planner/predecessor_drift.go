@@ -43,6 +43,7 @@ func findLostEdits(s *subject, entry state.Entry, predecessor map[string]any) (l
 		if isEdited && !exempt.Covers(f.Path) && isEditOfPerson(f, ownership, p.Rules) {
 			d := newDifference(f, plan.VerdictDrift, ownership)
 			d.Because = "the value was changed in " + entry.Key.Name + " since the last apply, and this object takes its place"
+			d.IsByHand = true
 			lost = append(lost, d)
 		}
 	}

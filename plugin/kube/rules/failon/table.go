@@ -6,7 +6,8 @@ import "slices"
 const (
 	// Warning names all warnings.
 	Warning = "warning"
-	// Drift names the changes in the cluster that a run would overwrite.
+	// Drift names the changes in the cluster that a run would overwrite. It is also the type of the warning about
+	// those that a person has made.
 	Drift = "drift"
 	// Added names the fields that people have added, and that a run keeps.
 	Added = "added"
@@ -56,7 +57,7 @@ type check struct {
 func listChecks() []check {
 	return []check{
 		{Added, ClassEdit, StopNever},
-		{Drift, ClassEdit, StopNever},
+		{Drift, ClassEdit, StopOnWarning},
 		{Warning, ClassGroup, StopNever},
 		{DataEffect, ClassEffect, StopOnWarning},
 		{SecondWriterEffect, ClassEffect, StopOnWarning},
