@@ -32,7 +32,7 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.Refresh, "refresh", false, "Ignore cached results, and compare every object again",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&p.AdoptApplied, "adopt", false,
-		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
+		"Take over the fields that another deployer has applied, such as Argo CD, Flux, Terraform or another release of Helm",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
 		"Remove kapp's labels from selectors, Pod templates and PVC templates instead of keeping them",

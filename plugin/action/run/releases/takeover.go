@@ -72,6 +72,7 @@ func (s Set) PlanTakeovers(
 				continue
 			}
 			out = append(out, *planned)
+			inputs[i].TakesOver = true
 			if err := s.addFormer(ctx, &inputs[i], *planned, policy); err != nil {
 				return nil, nil, err
 			}
@@ -93,7 +94,7 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 	return out
 }
 
-// planTakeover reads a release. It returns nil if the release stays with Helm, with a remark.
+// planTakeover reads a release. It returns nil if the release stays with its controller, with a remark.
 func (s takeoverPlanner) planTakeover(
 	ctx context.Context, manifest string, key helm.Key, adopt bool,
 ) (*Takeover, error) {
@@ -125,18 +126,14 @@ func (s takeoverPlanner) planTakeover(
 			manifest, stored.Controller, key.Name).In(manifest))
 	}
 	s.compareValues(manifest, key, stored)
-	if stored.ServerSide && !adopt {
+	if stored.ServerSide && stored.Controller.Exists && !adopt {
 		s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
-			"%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found))
+			"%s, and its controller owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found))
 		return nil, nil
 	}
-	command := "An apply"
-	if stored.ServerSide {
-		command = "With --adopt, apply"
-	}
 	s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
-		"%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release",
-		found, command))
+		"%s. An apply takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release",
+		found))
 	t := &Takeover{Key: key, Manifest: manifest, stored: stored}
 	return t, s.findFormerObjects(ctx, t)
 }

@@ -217,8 +217,10 @@ type Author struct {
 	IsTaken bool `json:"-"`
 }
 
-// IsServerSideTool reports whether the author is a server-side apply of kubectl or Helm. Only
-// --adopt takes its fields over.
+// IsHelmApply reports whether the author is a server-side apply of Helm.
+func (a Author) IsHelmApply() bool { return a.IsServerSideTool() && a.Manager == "helm" }
+
+// IsServerSideTool reports whether the author is a server-side apply of kubectl or Helm.
 func (a Author) IsServerSideTool() bool {
 	return a.Operation == string(metav1.ManagedFieldsOperationApply) && a.Subresource == "" &&
 		(a.Manager == "kubectl" || a.Manager == "helm")

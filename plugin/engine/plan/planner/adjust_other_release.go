@@ -12,6 +12,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
+// isOfOwnRelease reports whether Helm's fields in the live object belong to a release of the run's charts. The objects of
+// crds/ and of hooks name no release.
+func (s *subject) isOfOwnRelease() bool {
+	key := helm.FindRelease(s.Live)
+	return s.hasCharts && (s.run.ownReleases[key] || (s.takesOver && key == helm.Key{}))
+}
+
 // refuseOtherRelease keeps a chart from changing the values of another Helm release that still exists.
 func refuseOtherRelease(ctx context.Context, s *subject) error {
 	key := helm.FindRelease(s.Live)

@@ -55,6 +55,8 @@ type subject struct {
 	// record is nil for an object that isn't tracked. hasCharts is set if its manifest has releases.
 	record    *state.Record
 	hasCharts bool
+	// takesOver is that of Input.
+	takesOver bool
 	// isFromCRDs is set for a definition in crds/ of a chart.
 	isFromCRDs bool
 	// entry is the object's entry if recorded is set.
@@ -193,6 +195,7 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 		definition:   run.definitions[ref.GroupKind()],
 		record:       in.Record,
 		hasCharts:    len(in.Releases) > 0,
+		takesOver:    in.TakesOver,
 		isFromCRDs:   kinds.IsDefinition(ref) && slices.Contains(in.ChartDefinitions, ref.Name),
 		tracked:      in.Record != nil,
 		recordExists: in.Record != nil && in.Record.Exists,

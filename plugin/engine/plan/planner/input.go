@@ -59,6 +59,8 @@ type Input struct {
 	WaitTimeout time.Duration
 	// Releases are those of the manifest's charts.
 	Releases []helm.Key
+	// TakesOver is set if the run takes one of them over from Helm.
+	TakesOver bool
 	// Former are objects of another tool that the manifest takes over without containing them.
 	Former []Former
 	// Versions is filled in by Planner.WithVersions.

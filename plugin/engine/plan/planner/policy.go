@@ -3,7 +3,6 @@ package planner
 import (
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
@@ -179,8 +178,7 @@ func isAdoptedByPackages(a compare.Author) bool {
 	if takeover.IsEarlierTool(a) || a.Subresource != "" {
 		return a.Subresource == ""
 	}
-	return a.Manager == "kubectl-edit" ||
-		(a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply))
+	return a.Manager == "kubectl-edit" || a.IsHelmApply()
 }
 
 func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {

@@ -52,13 +52,14 @@ func startComparison(ctx context.Context, s *subject) error {
 	}
 	policy := s.planner.Policy
 	policy.ForceConflicts = policy.ForceConflicts || s.Strategy.Authoritative
+	isOfOwnRelease := s.isOfOwnRelease()
 	s.comparison = &comparison{
 		policy: policy,
 		custom: !kinds.IsBuiltIn(s.Ref.Group),
 		live:   compare.Normalize(s.Live),
 		ownership: compare.Ownership{
 			Manager: policy.FieldManager,
-			Adopted: policy.adopts,
+			Adopted: func(a compare.Author) bool { return policy.adopts(a) || (isOfOwnRelease && a.IsHelmApply()) },
 			Entries: entries,
 			Puts:    s.Mapping.SupportsOnlyPut(),
 		},

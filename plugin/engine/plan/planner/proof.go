@@ -144,7 +144,7 @@ func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config
 // provableKey returns the input key if the record has the same content and a proof may be used.
 func provableKey(s *subject) string {
 	matchesEntry := s.recorded && s.entry.UID != "" && s.entry.ContentHash == s.ContentHash
-	if s.planner.Refresh || s.Op == plan.OpError || !matchesEntry || s.entry.Awaited {
+	if s.planner.Refresh || s.takesOver || s.Op == plan.OpError || !matchesEntry || s.entry.Awaited {
 		return ""
 	}
 	return inputKey(s)
