@@ -30,9 +30,12 @@ func newApply(env *cli.Env) *cobra.Command {
 		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
 It records the applied objects in the cluster.
 
-If another manager, such as kubectl, changed a field in the cluster, the command restores
-the value from your files. If that field also changed in your files, that is a conflict.
-Use --force-conflicts to overwrite the field.
+If a controller changed a field in the cluster, the command restores the value from your
+files. A person's edit is the warning drift. If the field also changed in your files, that
+is a conflict. Use --force-conflicts to overwrite the field.
+
+A chart deletes the objects that it has dropped since its last good revision. Other objects
+that have left the files need --prune.
 
 If a creation or an update is refused, the command writes no object. A warning, such as
 for a Service that loses its Pods, also stops a run with --yes. The error ends with all
@@ -85,6 +88,7 @@ func (o *applyOptions) Complete(cmd *cobra.Command) (err error) {
 			return err
 		}
 	}
+	o.write.Run.Plan.PrunesDropped = !options.HasChosenPrune(cmd)
 	return o.write.Complete()
 }
 

@@ -153,6 +153,7 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 	o.flagsToSave = listFlagsToSave(cmd)
 	o.source.FindUnusedValues = true
 	o.source.FindGenerated = o.save != ""
+	o.plan.PrunesDropped = !options.HasChosenPrune(cmd)
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.ShowIgnored // only compared objects have ignored differences
 	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields && !o.environments.IsSet()

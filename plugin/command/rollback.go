@@ -77,7 +77,7 @@ restored, or stays although it may have an effect.`,
 
 // Complete sets the options that follow from the flags.
 func (o *rollbackOptions) Complete(cmd *cobra.Command) error {
-	o.back.DeletesNew = !cmd.Flags().Changed("prune")
+	o.back.DeletesNew = !options.HasChosenPrune(cmd)
 	return o.write.Complete()
 }
 

@@ -40,7 +40,7 @@ func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 	for _, name := range slices.Sorted(maps.Keys(records)) {
 		rec := records[name]
 		if !l.File.DescribesProject && rec.Project != "" {
-			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another manifest name, or omit --prune",
+			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another manifest name, or --prune=false",
 				rec.Manifest, rec.Project, DefaultFile)
 		}
 	}

@@ -65,7 +65,7 @@ func (a *Adopt) plan(ctx context.Context) error {
 	if compared.Plan.Partial(from.Manifest) {
 		takeovers = nil
 	}
-	releases.AnnounceTakeovers(compared.Plan, takeovers, false)
+	releases.AnnounceTakeovers(compared.Plan, takeovers)
 	set.newReleases(nil).CheckFlux(ctx, compared.Plan, takeovers, true)
 	compared.completePlan()
 	a.takeovers = takeovers

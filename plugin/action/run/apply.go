@@ -102,6 +102,7 @@ func planWrites(ctx context.Context, f *builtFiles, o Options) (*ReleasePlan, er
 	if err := f.set.placeRecords(ctx); err != nil {
 		return nil, err
 	}
+	f.isOwnRun = f.saved == nil
 	return f.plan(ctx, o)
 }
 

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
@@ -66,15 +67,13 @@ func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) 
 	if err := confineToTargets(ctx, f, &settings.Policy); err != nil {
 		return nil, err
 	}
-	inputs, takeovers, err := charts.PlanTakeovers(ctx, f.set.manifests, settings.Policy, settings.Claims)
-	if err != nil {
-		return nil, err
+	settings.Unpruned.Reason = cmp.Or(settings.Unpruned.Reason, f.markDropped(ctx, user))
+	if f.isOwnRun && !user.Prune {
+		settings.Spare = f.conn.spareForbidden
 	}
 
-	f.set.helmOnlySecrets = f.set.findHelmOnlySecrets()
-
 	// Compare them with the cluster.
-	compared, err := f.compareWithCache(ctx, settings, inputs)
+	compared, takeovers, err := f.compareWithTakeovers(ctx, settings)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +88,7 @@ func (f *builtFiles) plan(ctx context.Context, o Options) (*ReleasePlan, error) 
 		return nil, err
 	}
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
-	releases.AnnounceTakeovers(p.Plan, p.takeovers, settings.Prune)
+	releases.AnnounceTakeovers(p.Plan, p.takeovers)
 	charts.CheckFlux(ctx, p.Plan, p.takeovers, settings.AdoptApplied)
 	p.Plan.Findings.Add(preflight.CheckArgo(ctx, f.conn.client, charts.Commands, p.Plan, settings.AdoptApplied)...)
 	charts.NoteKeptRevisions(ctx, p.Plan)
@@ -144,6 +143,32 @@ func (f *builtFiles) explainNoPruning(changesNamespace bool) planner.Unpruned {
 func (f *builtFiles) hasEmptyFile() bool {
 	emptyValues := f.conn.loader.WarnEmptyFiles(f.releases().FindNewlyEmpty(), f.conn.loaded.Source.AllowEmptyFiles)
 	return len(f.emptyFiles)+len(emptyValues) > 0
+}
+
+// compareWithTakeovers compares the inputs together with the objects that only Helm's releases have. If the plan leaves
+// one of those over, it plans again, so that the record gets that object.
+func (f *builtFiles) compareWithTakeovers(ctx context.Context, settings planner.Planner) (*objectPlan, []releases.Takeover, error) {
+	charts := f.releases()
+	takeovers, err := charts.PlanTakeovers(ctx, f.set.manifests, settings.Policy, settings.Claims)
+	if err != nil {
+		return nil, nil, err
+	}
+	f.set.helmOnlySecrets = f.set.findHelmOnlySecrets()
+	for staying := sets.New[object.Ref](); ; {
+		inputs, err := charts.AddFormerObjects(ctx, f.set.manifests, takeovers, settings.Policy, staying)
+		if err != nil {
+			return nil, nil, err
+		}
+		compared, err := f.compareWithCache(ctx, settings, inputs)
+		if err != nil {
+			return nil, nil, err
+		}
+		more := releases.ListStaying(compared.Plan, inputs)
+		if len(more) == 0 {
+			return compared, takeovers, nil
+		}
+		staying.Insert(more...)
+	}
 }
 
 // compareWithCache compares with the local cache of unchanged objects.

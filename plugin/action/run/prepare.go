@@ -45,6 +45,8 @@ type builtFiles struct {
 	changesNamespace bool
 	// buildsAll is that of buildOptions.
 	buildsAll bool
+	// isOwnRun is set if the user who plans also writes, and the plan needn't match a saved one.
+	isOwnRun bool
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
 	failed []string
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.

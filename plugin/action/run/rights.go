@@ -18,7 +18,8 @@ import (
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
 func askForRights(ctx context.Context, compared *objectPlan, toLock []plan.Manifest) func() ([]cluster.Permission, error) {
-	needed := slices.Concat(recordRights(toLock), markRights(compared.Plan.Manifests), objectRights(compared.Plan.Objects))
+	required := slice.Reject(compared.Plan.Objects, func(o *plan.Object) bool { return o.IsOptional })
+	needed := slices.Concat(recordRights(toLock), markRights(compared.Plan.Manifests), objectRights(required))
 	if !compared.result.Planner.Restores { // a rollback restores as much as it can
 		needed = append(needed, readRights(compared.Plan.Objects)...)
 	}

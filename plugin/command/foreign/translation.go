@@ -74,7 +74,7 @@ func translateLine(root *cobra.Command, words []string, getenv func(string) stri
 	if len(t.answers) < 2 && !namesChart {
 		return ""
 	}
-	deletesInOtherTool := t.hasChartArgument() || t.hasFlag("--chart", "-a", "--app") || t.cmd.Name() == "rollback"
+	deletesInOtherTool := t.hasFlag("-a", "--app") || t.cmd.Name() == "rollback" // a chart needs no flag for that
 	if deletesInOtherTool && !t.predictsHelm() && t.cmd.Flag("prune") != nil && !t.hasFlag("--prune") {
 		t.answer("--prune", "add it to delete the objects that leave the release")
 		t.words = append(t.words, "--prune")

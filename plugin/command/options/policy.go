@@ -26,8 +26,9 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.Recreate, "recreate", false,
 		"Replace objects whose update the server refuses; never PersistentVolumes, PVCs, StatefulSets, Namespaces and CustomResourceDefinitions",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
-	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
-		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
+	f.BoolVar(&p.Prune, "prune", false, "Delete all recorded objects that are no longer in the files. By default, apply only deletes those that a chart has just dropped, and false keeps those too",
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"),
+		flags.Briefly("Delete recorded objects that are no longer in the files"))
 	AddDeletionFlags(cmd, p)
 	f.BoolVar(&p.Refresh, "refresh", false, "Ignore cached results, and compare every object again",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
@@ -39,6 +40,9 @@ func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
+
+// HasChosenPrune reports whether the user, or a saved plan, has given --prune or --prune=false.
+func HasChosenPrune(cmd *cobra.Command) bool { return cmd.Flags().Changed("prune") }
 
 // AddChangeNamespaceFlag adds --change-namespace.
 func AddChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -102,10 +103,19 @@ func (d *deleter) handleKept(n *node, kept *prune.Kept) {
 	}
 	outcome := OutcomeKept
 	switch {
-	case kept.ReadErr != nil:
+	case kept.ReadErr != nil && !n.planned.IsOptional:
 		outcome = OutcomeFailed
 	case kept.Refused:
 		outcome = OutcomeRefused
 	}
 	d.run.setOutcome(n, outcome, explanation{reason: kept.Reason})
+}
+
+// mayStay reports whether an outcome only leaves the object of an optional deletion over.
+func (n *node) mayStay(o Outcome, why explanation) bool {
+	if n.planned == nil || !n.planned.IsOptional || n.written {
+		return false
+	}
+	isDenied := why.err != nil && apierror.IsDenial(why.err)
+	return o == OutcomeRefused || o == OutcomeSkipped || (o == OutcomeFailed && isDenied)
 }

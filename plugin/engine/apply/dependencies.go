@@ -191,6 +191,9 @@ func (r *run) settle(n *node, o Outcome, why explanation) {
 	if n.phase == phaseSettled {
 		return
 	}
+	if n.mayStay(o, why) {
+		o = OutcomeKept
+	}
 	n.phase = phaseSettled
 	n.outcome = o
 	n.explanation = why

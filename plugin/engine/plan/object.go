@@ -37,6 +37,9 @@ type Object struct {
 	ContentHash string
 	// Live is the unmodified live object, or nil if it doesn't exist.
 	Live map[string]any
+	// IsOptional is set for a deletion that the user hasn't asked for. If it isn't possible, the object is left over,
+	// and the run succeeds.
+	IsOptional bool
 	// UID and ResourceVersion of Live are the preconditions of the write.
 	UID             types.UID
 	ResourceVersion string

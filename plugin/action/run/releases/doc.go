@@ -17,7 +17,9 @@
 //	generated_secrets.go values of Secrets that a chart would replace by generated ones
 //	kept_secrets.go     those that return from a PVC without a workload
 //	other_contexts.go   releases of a helmfile for another kubeContext
+//	dropped.go          the objects that a chart has dropped since the last good revision
 //	takeover.go         releases that Helm has installed, and takeover_values.go for their values
+//	takeover_former.go  their objects that the charts no longer have
 //	controlled.go       releases that a controller such as Flux owns, or stores elsewhere
 //	flux.go             whether Flux would undo a takeover
 //	helm_hooks.go       the hooks of an upgrade that Helm itself runs

@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
@@ -20,7 +19,7 @@ import (
 )
 
 // A manifest with charts takes over the whole release that Helm has installed: also the objects
-// that the chart no longer has. They are recorded and left over, or deleted with --prune. In the
+// that the chart no longer has. They are deleted, or else recorded and left over. In the
 // end Helm no longer lists the release.
 
 // Takeover takes over one release.
@@ -50,13 +49,11 @@ type takeoverPlanner struct {
 	claims planner.Claims
 }
 
-// PlanTakeovers adds the objects that were removed from the charts of Helm's releases to the
-// inputs.
+// PlanTakeovers reads the releases that the inputs take over from Helm.
 func (s Set) PlanTakeovers(
 	ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims,
-) ([]planner.Input, []Takeover, error) {
+) ([]Takeover, error) {
 	t := takeoverPlanner{Set: s, inputs: inputs, claims: claims}
-	inputs = slices.Clone(inputs)
 	var out []Takeover
 	for i := range inputs {
 		if policy.AdoptApplied && !inputs[i].Record.Exists {
@@ -66,19 +63,14 @@ func (s Set) PlanTakeovers(
 		for _, key := range s.findListedReleases(inputs[i].Manifest) {
 			planned, err := t.planTakeover(ctx, inputs[i].Manifest, key, policy.AdoptApplied)
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
-			if planned == nil {
-				continue
-			}
-			out = append(out, *planned)
-			inputs[i].TakesOver = true
-			if err := s.addFormer(ctx, &inputs[i], *planned, policy); err != nil {
-				return nil, nil, err
+			if planned != nil {
+				out = append(out, *planned)
 			}
 		}
 	}
-	return inputs, out, nil
+	return out, nil
 }
 
 // findListedReleases returns the releases of a selected manifest that Helm still lists.
@@ -233,56 +225,6 @@ func (s takeoverPlanner) collectDesiredRefs() map[object.Ref]bool {
 		}
 	}
 	return out
-}
-
-// addFormer adds the former objects of a release to a manifest: as entries that can be deleted, or
-// as objects that are recorded as they are.
-func (s Set) addFormer(ctx context.Context, in *planner.Input, t Takeover, policy planner.Policy) error {
-	adoptables := takeover.Adoptables{Reader: s.Client}
-	for _, f := range t.former {
-		if policy.Prune {
-			in.Former = append(in.Former, planner.Former{Entry: f.entry, Marks: t.listMarks(f, policy.AdoptApplied)})
-			continue
-		}
-		body, err := adoptables.AppliedFieldsWithoutHelmLabel(ctx, f.Mapping, f.Object, f.rendered)
-		if err != nil {
-			return err
-		}
-		origin := object.Origin{File: "Helm release " + t.Name}
-		in.Objects = append(slices.Clip(in.Objects), object.Object{Body: body, Origin: origin})
-	}
-	return nil
-}
-
-// listMarks returns the marks that don't prevent the deletion of a former object. --adopt also takes over from Flux.
-func (t Takeover) listMarks(f formerObject, adopts bool) map[string]string {
-	marks := t.Annotations()
-	flux := helm.FindFlux(f.Object.Object)
-	if adopts && flux.Exists && flux == t.stored.Controller {
-		marks[helm.FluxNameLabel] = flux.Name
-	}
-	return marks
-}
-
-// AnnounceTakeovers lists the former objects of releases as left over, and gives a reason for the
-// run if it writes no object.
-func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover, prune bool) {
-	for _, t := range takeovers {
-		writes := false
-		for _, o := range current.Objects {
-			writes = writes || (o.Manifest == t.Manifest && o.Op.Writes())
-			if !prune && o.Manifest == t.Manifest && t.hasFormer(o.Ref) {
-				o.Strategy.NoWait = true // the object may no longer be needed
-				current.Leftover = append(current.Leftover, plan.NewLeftover(o.Manifest, o.Key))
-			}
-		}
-		for i := range current.Manifests {
-			m := &current.Manifests[i]
-			if m.Name == t.Manifest && !writes {
-				m.Repair = plan.Repair{Reason: fmt.Sprintf("Helm still lists release %s", t.Name)}
-			}
-		}
-	}
 }
 
 // WarnAboutOthers warns if a chart writes objects of a Helm release with another name. That

@@ -14,13 +14,15 @@ import (
 )
 
 // reportUnknown handles the errors of the reads that a question about an object needs. An empty question
-// means that another line of the plan reports a missing right.
+// means that another line of the plan reports a missing right. An optional deletion needs an answer to its questions.
 func (c *check) reportUnknown(o *plan.Object, question string, unread ...error) {
 	for _, err := range unread {
 		switch cluster.JudgeRead(err) {
 		case cluster.ReadAnswered:
 		case cluster.ReadDenied:
-			if question != "" {
+			if question != "" && o.IsOptional {
+				c.hold(o, err)
+			} else if question != "" {
 				denial := c.plan.Actor.DescribeDenial("list them")
 				c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion, "not checked: %s, because %s", question, denial))
 			}
@@ -94,8 +96,8 @@ func settle(c *check, usages map[*plan.Object]*usage) (hasChanged bool) {
 		stays.InUse = usages[o] != nil
 		if !stays.InUse {
 			stays.Reason = describeFailure(readErr)
-			stays.Unchecked = true
-			stays.IsHeld = true
+			stays.Unchecked = !o.IsOptional
+			stays.IsHeld = !o.IsOptional
 		}
 		c.plan.Leftover = append(c.plan.Leftover, stays)
 		c.leftOver = append(c.leftOver, o)

@@ -22,7 +22,8 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	claimed := func(c prune.Candidate) (string, error) {
 		claim, err := claims.findByLabel(ctx, c.Ref, c.Live, c.Entry.Label, nil)
 		isUnclaimed := claim.Manifest == "" && err == nil
-		if isUnclaimed && claims != nil && (policy.Prune || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
+		mayDelete := policy.Prune || c.Entry.IsDropped
+		if isUnclaimed && claims != nil && (mayDelete || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
 			// Another record may list the object even if it has our label.
 			claim, err = claims.FindOutside(ctx, c.Ref)
 		}
@@ -131,6 +132,7 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 		Masking:      newMasking(d.planner, e.entry),
 		Ownership:    plan.Ownership{Marks: e.marks},
 		Strategy:     rules.Strategy{WaitTimeout: e.waitTimeout},
+		IsOptional:   e.isDropped,
 	}
 	o.SetOp(plan.OpDelete, "")
 	setLive(o, d.live[e.ref])

@@ -58,7 +58,7 @@ func newSelectable(d *draft, e *removedEntry) *plan.Object {
 		return &plan.Object{Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping}
 	}
 	o := newDeletion(d, e)
-	if !d.planner.Policy.Prune {
+	if !e.isPruned {
 		o.SetOp(plan.OpNone, "")
 	}
 	return o

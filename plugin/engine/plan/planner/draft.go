@@ -161,7 +161,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 		releases:    takeover.Releases{StorageNamespaces: p.HelmNamespaces},
 		ownReleases: map[helm.Key]bool{},
 		workloads:   indexWorkloads(inputs),
-		pruned:      findPruned(p, d.removed),
+		pruned:      findPruned(d.removed),
 		pods:        d.pods,
 	}
 	scaled := findScaled(inputs)

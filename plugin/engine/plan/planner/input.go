@@ -59,6 +59,9 @@ type Input struct {
 	WaitTimeout time.Duration
 	// Releases are those of the manifest's charts.
 	Releases []helm.Key
+	// Dropped has the objects that the charts have just dropped. They are deleted without Policy.Prune, as far as that
+	// is possible. It is nil if the manifest deletes none of its objects that way.
+	Dropped sets.Set[object.Ref]
 	// TakesOver is set if the run takes one of them over from Helm.
 	TakesOver bool
 	// Former are objects of another tool that the manifest takes over without containing them.

@@ -41,6 +41,8 @@ type Policy struct {
 	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
 	// over.
 	Prune bool
+	// PrunesDropped is set unless the user has chosen with --prune. The caller then fills in Input.Dropped.
+	PrunesDropped bool
 	// Spared has the objects that Prune leaves over, each with the reason.
 	Spared map[object.Ref]string
 	// Destroys says that the run deletes whole manifests.

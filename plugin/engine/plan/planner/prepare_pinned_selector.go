@@ -90,10 +90,10 @@ func indexWorkloads(inputs []Input) map[string][]object.Object {
 }
 
 // findPruned returns the objects that the run means to delete. A guard may still keep them.
-func findPruned(p *Planner, removed []*removedEntry) map[object.Ref]bool {
+func findPruned(removed []*removedEntry) map[object.Ref]bool {
 	pruned := map[object.Ref]bool{}
 	for _, e := range removed {
-		if p.Prune && e.movedTo == "" && kinds.MayOwnPods(e.ref) {
+		if e.isPruned && e.movedTo == "" && kinds.MayOwnPods(e.ref) {
 			pruned[e.ref] = true
 		}
 	}

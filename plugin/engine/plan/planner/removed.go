@@ -31,6 +31,8 @@ type removedEntry struct {
 	surplus      bool   // a version beyond the number to keep
 	unservedErr  error
 	waitTimeout  time.Duration
+	// isDropped is set for an object of Input.Dropped. isPruned is also set by Policy.Prune.
+	isDropped, isPruned bool
 	// isUIDOutdated is that of prune.Entry.
 	isUIDOutdated bool
 	// whyForgotten is set if the object stays, and leaves the record.
@@ -61,6 +63,8 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 			// The original tool records cluster-scoped objects with a namespace, which the ref of
 			// a removed entry doesn't have.
 			removed := newRemovedEntry(ctx, p.Cluster, in, e, holders[e.Key.Ref()])
+			removed.isDropped = in.Dropped.Has(ref) && !removed.surplus
+			removed.isPruned = p.Prune || removed.isDropped
 			if !isDesired(removed.ref) {
 				out = append(out, removed)
 			}
@@ -121,6 +125,7 @@ func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 		ReadErr:       e.readErr,
 		Damaged:       e.damaged,
 		Surplus:       e.surplus,
+		IsDropped:     e.isDropped,
 	}}
 	if !e.mappingKnown {
 		c.Entry.UnservedErr = e.unservedErr

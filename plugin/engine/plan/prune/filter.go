@@ -43,6 +43,8 @@ type Entry struct {
 	ReadErr, UnservedErr error
 	// Surplus is set for an old version beyond the number of versions to keep.
 	Surplus bool
+	// IsDropped is set for an object that its chart has just dropped.
+	IsDropped bool
 	// WhySpared is set if the run deletes other objects, but not this one.
 	WhySpared string
 	// Damaged is set if the record has unreadable entries.
