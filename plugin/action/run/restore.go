@@ -119,7 +119,7 @@ func (p *restorePlan) adjust(ctx context.Context) bool {
 		return rollback.Live{Body: body, Err: err}
 	}
 	r := p.restoration
-	changes := []bool{r.KeepPasswords(first, read), r.RetainClaims(first), r.StopWritersFirst(first, read), r.LeaveUnwritable(first)}
+	changes := []bool{r.KeepPasswords(first, read), r.RetainClaims(first), r.LeaveUnwritable(first)}
 	return slices.Contains(changes, true)
 }
 

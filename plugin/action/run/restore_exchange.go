@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// exchangeUndo rolls back the objects of a failed exchange, while the run goes on with its other objects.
+// exchangeUndo rolls back the objects of a failed exchange or pull, while the run goes on with its other objects.
 type exchangeUndo struct {
 	writer  *writer
 	tx      *transaction

@@ -52,6 +52,8 @@
 //   - The current holder of an exclusive value is written or deleted directly before its next holder, or when the
 //     next holder reports the collision. If the next holder fails, [Executor.Restore] returns the current holder,
 //     also while the run stops. The current holder stays in its record until then (exchange.go).
+//   - [Executor.Restore] also returns a Deployment that the planner has given the strategy Recreate, if its new Pod
+//     can't pull its image and has started no container.
 //   - A governor, such as a quota, is deleted before the objects that it governs are written. If the run fails,
 //     [Executor.Restore] creates it again (governors.go).
 //   - A deletion ends after the Pods that write to a PVC, and after the dependents that an operator of the run must finalize.

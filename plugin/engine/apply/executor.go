@@ -53,8 +53,8 @@ type Executor struct {
 	FindDifferences observe.DifferenceFinder
 	// Planner may be nil. Then a conflict is final, and the records get neither proofs nor admitted fields.
 	Planner Planner
-	// Restore is called if the next holder of an exclusive value fails. If it is nil, the current holder stays changed
-	// or deleted.
+	// Restore is called if the next holder of an exclusive value fails, or after wait.Report.IsUnstarted. If it is nil,
+	// the objects stay changed or deleted.
 	Restore Restore
 	// Hasher hashes secret values in the bodies that are recorded.
 	Hasher mask.Hasher

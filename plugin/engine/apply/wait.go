@@ -40,6 +40,7 @@ func (r *run) newObserver() waiter {
 				WaitRules:       policy.WaitRules,
 				AwaitsOperators: policy.AwaitsOperators,
 				Stuck:           policy.Stuck,
+				CanRestore:      r.exec.Restore != nil && !r.exec.IsUndo,
 				ShowsLogs:       policy.CollectLogs && r.exec.Logs != nil,
 				OmitsLogTail:    policy.OmitsLogTail,
 				FieldManager:    policy.FieldManager,
@@ -210,6 +211,9 @@ func (r *run) failAfterWait(n *node, report wait.Report) {
 		restart:     report.Restart,
 		brokenSince: report.BrokenSince,
 	})
+	if report.IsUnstarted {
+		r.exchanger.startRestoration([]*node{n}, "its failed pull")
+	}
 }
 
 // reopen withdraws the success of an object. Its dependants have already started.

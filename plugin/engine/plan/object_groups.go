@@ -66,6 +66,8 @@ type Request struct {
 	HasRepeats bool
 	// Status is written to the status subresource afterwards, unless it is nil.
 	Status map[string]any
+	// AddsRecreate is set if Send has the strategy Recreate, and the files have a rolling update.
+	AddsRecreate bool
 }
 
 // DryRun says why the server hasn't confirmed a Request. The planner sets it, and package handover also sets Unverified.

@@ -3,9 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -28,24 +26,4 @@ func (o *Object) ListOverlappedClaims() (claims []object.Ref) {
 		}
 	}
 	return claims
-}
-
-// FindContestedClaim names a PVC for one node that would get a second writer by the rollout of an update, or returns
-// "". It is for the runs that can't stop on the warning. read returns a PVC, or nil.
-func (o *Object) FindContestedClaim(read func(object.Ref) map[string]any) string {
-	accepted := slices.Concat(ListAccepted(o.Live), ListAccepted(o.Desired.Body))
-	if o.Op != OpUpdate || !o.RestartsPods() || slices.Contains(accepted, failon.SecondWriterEffect) {
-		return ""
-	}
-	for _, claim := range o.ListOverlappedClaims() {
-		if kinds.CountReplicas(o.PredictResult()) == 1 && kinds.FindExclusiveMode(read(claim)) != "" {
-			return claim.Name
-		}
-	}
-	return ""
-}
-
-// WithRecreate returns a copy of a Deployment that stops its old Pods before it starts new ones.
-func WithRecreate(deployment map[string]any) map[string]any {
-	return fields.Set(deployment, fields.Path([]string{"spec", "strategy"}), map[string]any{"type": "Recreate"})
 }

@@ -38,6 +38,8 @@ type Policy struct {
 	// has no rule.
 	AwaitsOperators bool
 	Stuck           StuckPolicy
+	// CanRestore is set if the caller acts on Report.IsUnstarted.
+	CanRestore bool
 	// ShowsLogs adds the last log lines of a failing Pod to its reports.
 	ShowsLogs bool
 	// OmitsLogTail reduces these lines to the message of the error.

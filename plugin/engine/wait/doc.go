@@ -29,6 +29,7 @@
 //	unknown.go                 a subject that can't be read
 //	containers.go              the history of each container
 //	pods.go, stuck.go          what the Pods of a waiting subject show
+//	failed_pull.go             a stopped Pod whose successor lacks its image
 //	patience.go                the other work that failing Pods may need
 //	first_limit.go             the limit that will end a wait
 //

@@ -20,6 +20,7 @@ func (t *step) end(s *subject, r Report) {
 	if hasPassed && s.state == waiting && s.isInMotion() {
 		t.lastRecovery = t.now
 	}
+	r.IsUnstarted = s.state == explaining && !s.pull.since.IsZero()
 	s.state = ended
 	s.progress = Finished
 	s.isReady = r.Type == Ready

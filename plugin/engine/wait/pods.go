@@ -118,6 +118,7 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 	p.readFirstCrash(t, s, found.Troubles)
 	countFailures(t, s, found.All)
 	warnAboutOldPods(t, s, found.All)
+	checkFailedPull(t, s, found)
 	checkStuck(t, s, found)
 	if s.state == waiting && s.describe().whole != before {
 		s.lastActivity = t.now

@@ -87,6 +87,8 @@ type Report struct {
 	BrokenSince time.Time
 	// IsOverwritten is set for Failed if another user has overwritten the run's change of the Pod template.
 	IsOverwritten bool
+	// IsUnstarted is set for Failed if the planner has made the old Pod stop first, and the new one can't pull its image.
+	IsUnstarted bool
 	// LacksAddress is set for an Unconfirmed Gateway that clients may be unable to reach.
 	LacksAddress bool
 }

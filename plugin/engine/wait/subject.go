@@ -47,6 +47,7 @@ type subject struct {
 	failing    failingCondition
 	containers containers
 	rejections rejections
+	pull       failedPull
 	// lastActivity is for Strategy.Idle. refusedSince is the first of the looks that found its creation refused.
 	lastActivity, refusedSince time.Time
 	// watch is nil unless the confirmation knows the subject.

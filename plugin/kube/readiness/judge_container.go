@@ -29,6 +29,7 @@ const (
 	pullGrace = 2 * time.Minute
 	// createGrace lets a controller create a Secret that the container needs.
 	createGrace = time.Minute
+	cannotPull  = "can't pull an image"
 )
 
 var (
@@ -36,11 +37,11 @@ var (
 	missingVolume = Fault{"can't mount a volume", createGrace}
 	// waitingFaults are by the reason why a container waits.
 	waitingFaults = map[string]Fault{
-		"InvalidImageName":           {"can't pull an image", 0},
-		"ImageInspectError":          {"can't pull an image", 0},
-		"ErrImageNeverPull":          {"can't pull an image", 0},
-		"ErrImagePull":               {"can't pull an image", pullGrace},
-		"ImagePullBackOff":           {"can't pull an image", pullGrace},
+		"InvalidImageName":           {cannotPull, 0},
+		"ImageInspectError":          {cannotPull, 0},
+		"ErrImageNeverPull":          {cannotPull, 0},
+		"ErrImagePull":               {cannotPull, pullGrace},
+		"ImagePullBackOff":           {cannotPull, pullGrace},
 		"CreateContainerConfigError": {"can't create a container", createGrace},
 		"CreateContainerError":       {"can't create a container", createGrace},
 	}
@@ -265,4 +266,18 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 			return
 		}
 	}
+}
+
+// HasStarted reports whether any container or init container of the Pod has run.
+func (p Pod) HasStarted() bool {
+	return slices.ContainsFunc(listContainers(readPod(p.Unstructured)), func(c container) bool {
+		return c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil
+	})
+}
+
+// FailsToPull reports whether a container of the Pod waits for an image that its node can't get.
+func (p Pod) FailsToPull() bool {
+	return slices.ContainsFunc(listContainers(readPod(p.Unstructured)), func(c container) bool {
+		return waitingFaults[c.waitingReason()].Text == cannotPull
+	})
 }

@@ -39,3 +39,16 @@ func FindScaled(ref object.Ref, body map[string]any) (target object.Ref, scales 
 	}
 	return target, target.Name != ""
 }
+
+// defaultMaxReplicaCount is that of KEDA.
+const defaultMaxReplicaCount = 100
+
+// ReadMaxReplicas returns the most replicas that an autoscaler may set.
+func ReadMaxReplicas(autoscaler map[string]any) int64 {
+	for _, key := range []string{"maxReplicas", "maxReplicaCount"} {
+		if count, isSet := object.Field(autoscaler, "spec", key).(int64); isSet {
+			return count
+		}
+	}
+	return defaultMaxReplicaCount
+}

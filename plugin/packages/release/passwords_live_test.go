@@ -48,7 +48,7 @@ func TestAnUpgradeStartsNoSecondWriter(t *testing.T) {
 		w.upgrade(password + newClaim("files", "") + strings.Replace(deployment, "db:1", image, 1))
 		return fields.TextAt(w.get("apps/v1", "Deployment", "db").Object, "spec", "strategy", "type")
 	}
-	assert.Equal(t, "RollingUpdate", upgrade(server, "db:1"))
+	assert.Equal(t, "Recreate", upgrade(server, "db:1"))
 	assert.Equal(t, "Recreate", upgrade(server, "db:2"))
 	assert.Equal(t, "Recreate", upgrade(server, "db:3"))
 	sharing := strings.Replace(server, "{name: db}", "{name: db, annotations: {tazuna.pepabo.com/accept-effect: second-writer}}", 1)

@@ -328,13 +328,13 @@ func (u *upgrade) compareKeepingClaims(
 	if err != nil {
 		return nil, nil, err
 	}
-	stopsWriters, err := u.stopWritersFirst(ctx, st, parts)
-	if err == nil && (retainsClaims || stopsWriters) {
+	if retainsClaims {
 		st, planErr, err = u.compareStage(ctx, u.id, options, parts, entries)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
+	u.warnAboutRecreate(st)
 	if err := u.warnAboutPasswords(ctx, st); err != nil {
 		return nil, nil, err
 	}

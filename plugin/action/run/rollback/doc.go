@@ -17,7 +17,6 @@
 //	                                      Jobs, objects of hooks          jobs.go, hooks.go
 //
 //	plan ─ RetainClaims ─► StatefulSets that keep their claims            scaled_claims.go
-//	plan ─ StopWritersFirst ─► Deployments with the strategy Recreate     single_writer.go
 //	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go, rotations_keep.go
 //	destinations, plan ─ NewObjects ─► the later objects that stay        new_objects.go
 //	plan ─ Announce, Check ─► notes and refusals of the command           review.go

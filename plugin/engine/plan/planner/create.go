@@ -33,6 +33,12 @@ func planNew(ctx context.Context, s *subject) error {
 		s.Request.Send = fields.Set(s.Request.Send, replicasPath(), *n)
 		s.Diff.After = fields.Set(desired, replicasPath(), *n)
 	}
+	if err := createSingleWriter(ctx, s); err != nil {
+		return err
+	}
+	if s.Request.AddsRecreate {
+		desired = withRecreate(desired)
+	}
 	if err := checkNew(ctx, s, desired); err != nil {
 		return err
 	}

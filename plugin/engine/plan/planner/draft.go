@@ -47,6 +47,7 @@ type subject struct {
 	*plan.Object
 	// policyTypes is nil unless a first comparison has shown that a NetworkPolicy needs these types.
 	policyTypes []any
+	strategy    strategyChoice
 	// keepsEdits and isUnrecorded are from Input.
 	keepsEdits, isUnrecorded bool
 
@@ -120,7 +121,9 @@ type planContext struct {
 	// workloads are the desired ones, by namespace. pruned has the departing objects that may own Pods.
 	workloads map[string][]object.Object
 	pruned    map[object.Ref]bool
-	pods      *pods.Reader
+	// claims are the desired PVCs.
+	claims map[object.Ref]map[string]any
+	pods   *pods.Reader
 }
 
 // newDraft finds the resource of every desired object, and of every record entry whose object was
@@ -162,6 +165,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 		ownReleases: map[helm.Key]bool{},
 		workloads:   indexWorkloads(inputs),
 		pruned:      findPruned(d.removed),
+		claims:      indexClaims(inputs),
 		pods:        d.pods,
 	}
 	scaled := findScaled(inputs)

@@ -101,7 +101,7 @@ func (ownProcedure) listStages() []step {
 
 // planExisting runs the stages for an object that exists.
 func planExisting(ctx context.Context, s *subject) error {
-	if err := runWithFittingTypes(ctx, s, s.planner.procedure().listStages()); err != nil {
+	if err := runWithSingleWriter(ctx, s, s.planner.procedure().listStages()); err != nil {
 		return err
 	}
 	rememberUnchanged(s)

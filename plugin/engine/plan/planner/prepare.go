@@ -31,6 +31,7 @@ func prepareSteps() []step {
 		revealStatus,       // a status in the files keeps or shows the live values
 		findIgnoredFields,  // rules exclude fields from the comparison
 		keepLiveValues,     // the fields that the steps above left to the cluster keep their values
+		keepSingleWriter,   // a Deployment with one Pod on a PVC gets the strategy Recreate (single_writer.go)
 		keepHandEdits,      // a rollback keeps the drift that the undone revisions didn't touch
 		releaseHeadless,    // clusterIP: None has left the files (headless.go)
 		takeTrackingMarks,  // --adopt removes the marks of Flux and Argo CD
