@@ -122,7 +122,13 @@ func Find(ctx context.Context, loader *input.Loader, s input.Source, scope Scope
 	if scope.FiltersObjects {
 		r.Filter.Namespace = r.namespace
 	}
-	if scope.HasTeams && r.Store.RecordNamespace == "" {
+	if r.namespace != "" && len(names) > 0 {
+		r.Reader.ListAhead(ctx)
+		r.ReadAhead(ctx, names)
+		r.FollowToRead(ctx, names)
+	}
+	hasTeams := scope.HasTeams || (r.namespace != "" && len(names) == 0)
+	if hasTeams && r.Store.RecordNamespace == "" {
 		return r, r.addManifestsAndTeams(ctx, names)
 	}
 	if err := r.addManifests(ctx, names); err != nil {

@@ -31,7 +31,7 @@ func (r *Set) addTeams(ctx context.Context, names []string) error {
 func (r *Set) addFromOtherNamespaces(ctx context.Context, headers []state.Header, names []string) {
 	for _, h := range headers {
 		hasName := len(names) == 0 || slices.Contains(names, h.Manifest) || r.isOfProject(h)
-		if !hasName || r.IsOfOtherProject(h) || slices.Contains(r.Records, h.Address) {
+		if !hasName || r.IsOfOtherProject(h) || slices.Contains(r.Records, h.Address) || r.isOverruled(h) {
 			continue
 		}
 		t, isSelected := r.resolveInOtherNamespace(h)
@@ -48,6 +48,13 @@ func (r *Set) addFromOtherNamespaces(ctx context.Context, headers []state.Header
 		r.Records = append(slices.DeleteFunc(r.Records, isMissing), h.Address)
 		r.targets[h.Address] = t
 	}
+}
+
+// isOverruled reports whether a name and -n have already selected a record, which wins over that of a team.
+func (r *Set) isOverruled(h state.Header) bool {
+	return r.hasNames && r.namespace != "" && slices.ContainsFunc(r.Records, func(at state.Address) bool {
+		return !r.IsOfTeam(at) && at.Manifest == h.Manifest && r.isRecorded(at)
+	})
 }
 
 func (r *Set) resolveInOtherNamespace(h state.Header) (t targeting.Target, isSelected bool) {

@@ -36,6 +36,8 @@ type Lookup struct {
 	rights       *cluster.Cache[cluster.Permission, bool]
 	histories    *cluster.Cache[state.Address, *history.History]
 	hasSuggested bool
+	// hasFollowed is set if -n has chosen the namespace of the Store.
+	hasFollowed bool
 	// others reads the records in other namespaces.
 	others map[state.RecordNamespace]*state.Reader
 	// elsewhere has the results of ListOtherNamespaces, by namespace.

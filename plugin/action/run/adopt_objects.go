@@ -54,6 +54,7 @@ func addAdopted(ctx context.Context, set *manifestSet, a Adoption) ([]releases.T
 		return nil, err
 	}
 	set.hasher = state.NewHasher(key, err)
+	set.conn.followTypedNamespace(ctx, targeting.Build, []string{a.Manifest})
 	q := set.conn.lookup.NewRequest(targeting.Build, a.Manifest)
 	// A manifest may collect objects from several namespaces. But releases of its own name are installations.
 	q.Built = &targeting.Built{FollowsNamespace: a.Name == a.Manifest}

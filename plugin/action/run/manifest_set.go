@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
@@ -91,6 +92,17 @@ func openManifestSet(ctx context.Context, loader *input.Loader, loaded *input.Lo
 		dropsSecrets: !*keepsSecrets,
 	}
 	return conn.newPlanInput(&defaults), nil
+}
+
+// followTypedNamespace is records.Lookup.FollowToWrite. It drops the reads that have begun in another namespace.
+func (conn *connection) followTypedNamespace(ctx context.Context, use targeting.Use, names []string) {
+	conn.lookup.FollowToWrite(ctx, use, names)
+	if conn.store != conn.lookup.Store {
+		conn.store = conn.lookup.Store
+		conn.earlyHistories = nil
+		conn.readHashKeyAhead(ctx)
+		conn.lookup.ReadAhead(ctx, names)
+	}
 }
 
 func (conn *connection) newPlanInput(config *rules.Config) *manifestSet {

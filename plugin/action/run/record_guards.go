@@ -143,6 +143,9 @@ func (conn *connection) checkRecordNamespace(ctx context.Context, inputs []plann
 		if err := conn.lookup.RefuseIfElsewhere(ctx, in.Record, findFirstNamespace(in.Objects)); err != nil {
 			return err
 		}
+		if err := conn.lookup.CheckMayCreate(in.Record); err != nil {
+			return err
+		}
 		if err := conn.store.CheckInside(ctx, refs...); err != nil {
 			return fmt.Errorf("manifest %s: %w", in.Manifest, err)
 		}

@@ -66,6 +66,7 @@ func readRecordsToRollBack(
 		set.conn.earlyHistories = set.conn.store.WithEarlyHistories(ctx, names)
 	}
 	set.conn.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
+	set.conn.followTypedNamespace(ctx, targeting.Undo, names)
 	for _, name := range names {
 		if err := addRecordToRollBack(ctx, set, name, o.Plan.FieldManager); err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)

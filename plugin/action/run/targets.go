@@ -93,6 +93,9 @@ func (f *builtFiles) findTargets(ctx context.Context) error {
 		names = append(names, m.Name)
 	}
 	f.conn.lookup.ReadAhead(ctx, names)
+	if len(f.conn.targets) == 0 {
+		f.conn.followTypedNamespace(ctx, targeting.Build, names)
+	}
 	findFormer := func(t targeting.Target, missing *state.Record) (*state.Record, error) {
 		return f.findFormerRecord(ctx, t, missing)
 	}
@@ -172,6 +175,7 @@ func findContinuedStray(
 // findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
 func findTargetsToDestroy(ctx context.Context, set *manifestSet, names []string) error {
 	set.conn.lookup.ReadAhead(ctx, names)
+	set.conn.followTypedNamespace(ctx, targeting.Undo, names)
 	var results []builder.Result
 	findFormer := func(t targeting.Target, missing *state.Record) (former *state.Record, err error) {
 		if !set.conn.loaded.File.DescribesProject || len(set.conn.lookup.FindStrays(missing)) == 0 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
@@ -20,6 +21,8 @@ type Selection struct {
 	Source input.Source
 	// ignoresNamespace is set by -A.
 	ignoresNamespace bool
+	// onlyReads is set for a command that writes nothing.
+	onlyReads bool
 }
 
 // Connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
@@ -62,6 +65,11 @@ func (o Selection) findExisting(
 	if err != nil {
 		return nil, nil, err
 	}
+	if o.onlyReads {
+		k.FollowToRead(ctx, []string{word})
+	} else {
+		k.FollowToWrite(ctx, targeting.Single, []string{word})
+	}
 	rec, err := findExistingRecord(ctx, k, word)
 	return k, rec, err
 }
@@ -97,6 +105,7 @@ func (o Selection) connectAll(ctx context.Context, env *cli.Env, list string) (*
 		return nil, nil, err
 	}
 	readRecordsAhead(ctx, k, names)
+	k.FollowToWrite(ctx, targeting.Single, names)
 	return k, names, nil
 }
 
@@ -153,6 +162,7 @@ func (o Selection) findProjectRecords(
 		return nil, nil, err
 	}
 	k.ReadAhead(ctx, names)
+	k.FollowToWrite(ctx, targeting.Single, names)
 	var all []*state.Record
 	for _, name := range names {
 		rec, err := k.FindByName(ctx, name)

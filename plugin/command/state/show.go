@@ -54,6 +54,7 @@ func (o Selection) show(
 	ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool,
 ) error {
 	o.ignoresNamespace = allNamespaces
+	o.onlyReads = true
 	k, rec, err := o.findExisting(ctx, env, manifest)
 	if several, ok := errors.AsType[*targeting.AmbiguousError](err); ok { // the command only reads
 		rec, err = joinRecords(ctx, k, manifest, several)

@@ -50,6 +50,9 @@ func (o Selection) which(ctx context.Context, env *cli.Env, word string) error {
 		return err
 	}
 	found, chain, err := inspect.Which(ctx, k, word)
+	if err != nil && k.FollowToSearch(ctx) {
+		found, chain, err = inspect.Which(ctx, k, word)
+	}
 	if err != nil {
 		return err
 	}
