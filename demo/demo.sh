@@ -178,9 +178,10 @@ run 0 'kubectl -n shop scale deployment/web --replicas=5'
 run 0 'kubectl -n shop set env deployment/web DEBUG=1'
 await_web '1.4.2 5 5 5'
 run 1 'kubectl tazuna diff'
-shown '5 → 2 .*drift.*scale' 'DEBUG'
+shown '5 → 2 .*drift.*scale' 'DEBUG' 'will stop on drift'
 sleep "$pause"
-run 0 'kubectl tazuna apply --yes --remove-added --message "undo a hand edit"'
+say "That could be a hotfix, so a pipeline would stop. You discard it on purpose."
+run 0 'kubectl tazuna apply --yes --fail-on=-drift --remove-added --message "undo a hand edit"'
 await_web '1.4.2 2 2 2'
 
 chapter "5. A bad release"

@@ -104,7 +104,7 @@ draw_drift() {
 	draw state-drift -- kubectl tazuna state drift
 	edit shop/web.yaml 'app: wbe' 'app: web'
 	commit "Release 1.5.0"
-	draw apply-update -- kubectl tazuna apply --yes --remove-added --message=release-1.5.0
+	draw apply-update -- kubectl tazuna apply --yes --fail-on=-drift --remove-added --message=release-1.5.0
 }
 
 draw_bad_release() {

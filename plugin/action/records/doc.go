@@ -9,5 +9,6 @@
 // # Invariants
 //
 //   - A Lookup changes no record.
+//   - Without a chosen namespace of records, it may use an existing record in the namespace of -n (typed_namespace.go).
 //   - It reads each record once, until Refresh is called.
 package records
