@@ -19,15 +19,15 @@ import (
 // it is allowed.
 func differencesFromHelm() []string {
 	return []string{
-		"An unchanged release isn't upgraded, so its hooks don't run.",                                           // Helm repeats with --no-hooks
-		"Test hooks and rollback hooks never run.",                                                               // Helm rolls back with --no-hooks
-		"Objects that left the chart are deleted only with `--prune`, and after the `post-upgrade` hooks.",       // the flag is set, and readHistory omits them
-		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks, and none runs before a failure
-		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
-		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
-		"After a rollback that changed no object, `destroy` still needs the values of the last `apply`.",         // an object changes with each deletion hook
-		"A finished Job or Pod of an earlier run is replaced, whatever the hook's delete policy.",                // no policy keeps a completed Job
-		"A failed installation is installed again.",                                                              // only upgrades fail
+		"An unchanged release isn't upgraded, so its hooks don't run.", // Helm repeats with --no-hooks
+		"Test hooks and rollback hooks never run.",                     // Helm rolls back with --no-hooks
+		"Objects that [left the chart](deleting.md#what-a-chart-drops) are deleted after the `post-upgrade` hooks. PVCs and objects in use stay.", // readHistory omits them
+		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",                                          // the charts only share pre hooks, and none runs before a failure
+		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.",                                  // the same
+		"`destroy` needs the chart and the values of its deletion hooks.",                                                                         // it gets them
+		"After a rollback that changed no object, `destroy` still needs the values of the last `apply`.",                                          // an object changes with each deletion hook
+		"A finished Job or Pod of an earlier run is replaced, whatever the hook's delete policy.",                                                 // no policy keeps a completed Job
+		"A failed installation is installed again.",                                                                                               // only upgrades fail
 	}
 }
 

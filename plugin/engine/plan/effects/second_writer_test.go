@@ -13,7 +13,9 @@ func TestReplicasOnOneClaim(t *testing.T) {
 			secondWriterOutcomes + ". Keep one replica. " + secondWriterConsent
 		created = "info Deployment n/web has 2 replicas, which all write to the ReadWriteOnce PVC data. " +
 			secondWriterOutcomes + ". Use one replica. " + secondWriterConsent
-		rolled = "info Deployment n/web would have two Pods on the ReadWriteOnce PVC data in each later rollout. " + secondWriterRemedy
+		autoscaled = "Deployment n/web may get more replicas from HorizontalPodAutoscaler h, which all write to the ReadWriteOnce PVC data. " +
+			secondWriterOutcomes + ". Keep one replica. " + secondWriterConsent
+		autoscaler = "HorizontalPodAutoscaler h spec: {scaleTargetRef: {kind: Deployment, name: web}, maxReplicas: 4}\n"
 	)
 	writer := func(replicas string) string {
 		return strings.Replace(newWriter(""), "replicas: 1", "replicas: "+replicas, 1)
@@ -39,7 +41,13 @@ func TestReplicasOnOneClaim(t *testing.T) {
 		"1 by hand, back to 2":   byHand(scale("1", "2", scaled)),
 		"0 to 1":                 scale("0", "1"),
 		"2 to 3":                 scale("2", "3"),
-		"new with 1":             {added: writer("1") + dataClaim, want: texts(rolled)},
+		"new with 1":             {added: writer("1") + dataClaim},
+		"new autoscaler":         {files: writer("1") + dataClaim, added: autoscaler, want: texts("warning " + autoscaled)},
+		"new with an autoscaler": {added: autoscaler + writer("1") + dataClaim, want: texts("info " + autoscaled)},
+		"autoscaler gets more":   {files: strings.Replace(autoscaler, "4", "1", 1) + writer("1") + dataClaim, edits: texts("maxReplicas: 1", "maxReplicas: 4"), want: texts("warning " + autoscaled)},
+		"autoscaler had several": {files: autoscaler + writer("1") + dataClaim, edits: texts("maxReplicas: 4", "maxReplicas: 5")},
+		"autoscaler for one":     {files: writer("1") + dataClaim, added: strings.Replace(autoscaler, "4", "1", 1)},
+		"autoscaler for several": {files: writer("2") + dataClaim, added: autoscaler},
 		"new with 2":             {added: writer("2") + dataClaim, want: texts(created)},
 		"new with 2, Recreate":   {added: strings.Replace(writer("2"), "strategy: {}", "strategy: {type: Recreate}", 1) + dataClaim, want: texts(created)},
 		"new with 2, accepted":   {added: accepting + dataClaim},
