@@ -3,8 +3,8 @@ package records
 import (
 	"context"
 	"slices"
-	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,38 +20,45 @@ import (
 // FollowToRead makes the Lookup use the namespace of -n, if only that namespace has a record of the manifests.
 // words are as for ParseRequest.
 func (k *Lookup) FollowToRead(ctx context.Context, words []string) {
-	k.follow(ctx, targeting.Show, words, func(*state.Record) bool { return true })
+	isRecorded := func(word string) (bool, error) {
+		found, err := k.FindRecorded(ctx, k.ParseRequest(targeting.Show, word))
+		return len(found) > 0, err
+	}
+	if k.isOnlyInTypedNamespace(ctx, words, isRecorded) {
+		k.enterTypedNamespace()
+	}
 }
 
 // FollowToWrite is FollowToRead for a command that plans or writes.
 func (k *Lookup) FollowToWrite(ctx context.Context, use targeting.Use, words []string) {
-	k.follow(ctx, use, words, func(missing *state.Record) bool {
-		return host.IsRefused(ctx, k.CheckNames(ctx, missing.Address()))
-	})
-}
-
-// follow leaves the Lookup as it is after any other error than a missing permission. The command then meets that error.
-func (k *Lookup) follow(ctx context.Context, use targeting.Use, words []string, mayLeave func(missing *state.Record) bool) {
-	if !k.canFollow() {
+	isRecorded := func(word string) (bool, error) {
+		_, rec, err := k.Find(ctx, k.ParseRequest(use, word))
+		return err == nil && rec.Exists, err
+	}
+	if !k.isOnlyInTypedNamespace(ctx, words, isRecorded) {
 		return
 	}
-	var missing *state.Record
-	for _, word := range words {
-		_, rec, err := k.Find(ctx, k.ParseRequest(use, word))
-		switch {
-		case apierrors.IsForbidden(err):
-		case err != nil || rec.Exists:
-			return
-		default:
-			missing = rec
-		}
-	}
-	isNamed := func(h state.Header) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.Split(word, "/")[0] == h.Manifest })
-	}
-	if slices.ContainsFunc(k.listInTypedNamespace(ctx), isNamed) && (missing == nil || mayLeave(missing)) {
+	inDefault := state.Address{Manifest: k.ParseRequest(use, words[0]).Manifest}
+	if host.IsRefused(ctx, k.CheckNames(ctx, inDefault)) {
 		k.enterTypedNamespace()
 	}
+}
+
+// isOnlyInTypedNamespace is false after a failed read. The command then meets that error itself.
+func (k *Lookup) isOnlyInTypedNamespace(ctx context.Context, words []string, isRecorded func(word string) (bool, error)) bool {
+	if !k.canFollow() || len(words) == 0 {
+		return false
+	}
+	manifests := sets.New[string]()
+	for _, word := range words {
+		isInDefault, err := isRecorded(word)
+		hasFailed := err != nil && !apierrors.IsForbidden(err) && !host.IsRefused(ctx, err)
+		if isInDefault || hasFailed {
+			return false
+		}
+		manifests.Insert(k.ParseRequest(targeting.Show, word).Manifest)
+	}
+	return slices.ContainsFunc(k.listInTypedNamespace(ctx), func(h state.Header) bool { return manifests.Has(h.Manifest) })
 }
 
 // FollowToSearch makes the Lookup use the namespace of -n if that has any record, and reports whether it does.
