@@ -38,6 +38,7 @@ var storedFormats = []storedFormat{
 	{5, "b8a5ce8f"},
 	{5, "379a99b1"}, // with more optional fields
 	{5, "2ca403f1"},
+	{5, "6aae1328"},
 }
 
 // TestStoredFormats opens the records, histories, kept secret values and applications of each format.
