@@ -10,7 +10,8 @@ import (
 
 // IsSecretSchema reports whether an OpenAPI schema marks its value as secret.
 func IsSecretSchema(schema map[string]any) bool {
-	return schema["format"] == "password" || schema["writeOnly"] == true || schema["x-secret"] == true
+	isMarked := func(keyword string) bool { return schema[keyword] == true }
+	return schema["format"] == "password" || slices.ContainsFunc([]string{"writeOnly", "x-secret", "x-deckhouse-ui-secure-field"}, isMarked)
 }
 
 // maxSchemaSteps limits the search in a schema whose references multiply.

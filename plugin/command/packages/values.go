@@ -28,8 +28,8 @@ func newValues(env *cli.Env) *cobra.Command {
 		Short: "Print the settings or values of an instance as its templates see them",
 		Long: `Merges the settings with the schema defaults, validates the result, and
 prints it: .Values, or with --settings-only the effective settings. Values that the
-schema marks as secret (format: password, writeOnly, x-secret) are masked. So are values
-with secret names, such as adminPassword.
+schema marks as secret (format: password, writeOnly, x-secret, x-deckhouse-ui-secure-field)
+are masked. So are values with secret names, such as adminPassword.
 
 With NAME, prints a table of the values of a running application, each with its origin:
 default, settings or a hook.

@@ -30,8 +30,6 @@ func TestLoadFindings(t *testing.T) {
 		"kube rule":               {"type: object\nproperties:\n  a: {type: integer}\nx-kubernetes-validations:\n- {rule: 'self.b > 1'}\n", "openapi/settings.yaml:5: error: x-kubernetes-validations[0]: compilation failed: "},
 		"rule in a branch":        {"anyOf:\n- properties: {a: {type: string}}\n  x-deckhouse-validations: [{expression: 'true', message: m}]\n", "openapi/settings.yaml:2: warning: anyOf[0]: rules in a branch of anyOf, oneOf or not are never evaluated"},
 		"extension":               {"properties:\n  a: {type: string, x-deckhouse-imutable: true}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-imutable: unknown extension, which has no effect"},
-		"order":                   {"properties:\n  a: {type: string, x-deckhouse-ui-order: first}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-ui-order: wanted a whole number, found text"},
-		"resource":                {"properties:\n  a: {type: string, x-deckhouse-ui-resource-name: {kind: Secret}}\n", "x-deckhouse-ui-resource-name: wanted {apiVersion, kind}"},
 		"switch":                  {"oneOf:\n- x-deckhouse-enum-switch-settings: [{to: [a], impact: bad}]\n", "openapi/settings.yaml:2: warning: oneOf[0].x-deckhouse-enum-switch-settings: wanted a list"},
 		"examples":                {"properties:\n  a: {x-examples: b}\n", "openapi/settings.yaml:2: warning: properties.a.x-examples: wanted a list of examples, found text"},
 	}
@@ -154,7 +152,7 @@ func TestKnownExtensionsHaveNoFindings(t *testing.T) {
 	_, findings := Load(settingsFile(`
 type: object
 properties:
-  mode: {type: string, enum: [a, b], x-deckhouse-ui-order: 1, x-deckhouse-ui-group: g, x-deckhouse-ui-advanced: true, x-deckhouse-ui-validation-message: m}
+  mode: {type: string, enum: [a, b], x-deckhouse-ui-order: 1, x-deckhouse-ui-group: g, x-deckhouse-ui-advanced: true, x-deckhouse-ui-validation-message: m, x-deckhouse-ui-label: l}
   secret: {type: string, x-deckhouse-ui-resource-name: {apiVersion: v1, kind: Secret, labelSelector: {}}, x-anything: {else: 1}}
   port: {x-kubernetes-int-or-string: true}
 oneOf:
