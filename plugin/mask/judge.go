@@ -11,7 +11,8 @@ import (
 //
 //	settings of packages     isNamedSecret
 //	objects, notes and logs  isPassword: they also have variables, quantities and the names of their Secrets
-//	flags and chart values   isTypedSecret: a secret word in an outer key counts too
+//	flags                    isTypedSecret: a secret word in an outer key counts too
+//	values files             isFileSecret: the same, but files have many more values that are no secret
 
 var (
 	// secretNameEnd matches the rest of a name after its secret word, as in password, tokens, secretKey, passwordHash
@@ -73,6 +74,14 @@ func isTypedSecret(keys []string, value string) bool {
 		return false
 	}
 	return IsSecretName(key) || slices.ContainsFunc(keys, hasWholeSecretWord)
+}
+
+// isFileSecret is isTypedSecret for a value that looks generated, or whose last key names a password.
+func isFileSecret(keys []string, value string) bool {
+	if len(keys) == 0 || !mayHaveSecretName(keys) || !isTypedSecret(keys, value) {
+		return false
+	}
+	return looksRandom(trimScheme(value)) || (passwordName.MatchString(keys[len(keys)-1]) && !isReference(value))
 }
 
 // hasClearName reports whether the keys alone say that a value is secret.

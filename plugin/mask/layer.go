@@ -52,7 +52,7 @@ type layer struct {
 	// short has the secrets that are too short for the tree.
 	short map[string]bool
 	tree  patternTree
-	// sources has only the values. copyTree finds copies, and messageTree also finds passwords. Each may return nil.
+	// sources has only the values. copyTree finds copies, and messageTree also finds passwords and their parts. Each may return nil.
 	sources               func() *layer
 	copyTree, messageTree func() *patternTree
 }
@@ -84,7 +84,7 @@ func compileLayer(lists secretLists) *layer {
 		return nil
 	}
 	l.copyTree = sync.OnceValue(func() *patternTree { return compileCopies(l.copies) })
-	l.messageTree = sync.OnceValue(func() *patternTree { return compileCopies(slices.Concat(l.copies, l.passwords)) })
+	l.messageTree = sync.OnceValue(l.compileForMessages)
 	l.sources = sync.OnceValue(func() *layer {
 		if !l.hasGuesses() {
 			return l

@@ -59,13 +59,13 @@ func findKeyLines(text string) (found []span) {
 	return found
 }
 
-// ScrubOutput is [Masker.Scrub] for the output of a container. It also hides the values with secret names and private
-// keys, because a program may get secrets that no object has.
+// ScrubOutput is [Masker.Scrub] for the output of a container. It also hides the values with secret names, private
+// keys and random texts, because a program may get secrets that no object has.
 func (m Masker) ScrubOutput(text string) string {
 	if m.Show {
 		return text
 	}
 	text = m.Scrub(text)
 	spans := append(findInDocument(text, m.secrets), findKeyLines(text)...)
-	return hideSpans(text, mergeSpans(spans))
+	return m.HideRandomTexts(hideSpans(text, mergeSpans(spans)))
 }

@@ -23,8 +23,9 @@ type Masker struct {
 	secrets *Secrets
 	// commands are those that the run has spelled. Scrub hides no guess in them. It may be nil.
 	commands *shell.Commands
-	// skipsPasswords turns the password rule off.
-	skipsPasswords bool
+	// skipsPasswords turns the password rule off. Like skipsRandomTexts, it also hides nothing by its look.
+	skipsPasswords   bool
+	skipsRandomTexts bool
 }
 
 // New returns the masker of a run. commands are those that the run spells.
@@ -83,7 +84,12 @@ func (m Masker) All(sides ...map[string]any) []map[string]any {
 	for _, side := range sides {
 		rules = append(rules, findOwnRules(side)...)
 	}
-	return m.replace(rules, marks{}.markFor, sides...)
+	numbers := marks{}
+	masked := m.replace(rules, numbers.markFor, sides...)
+	for _, side := range masked {
+		m.replaceRandomTexts(side, numbers.markFor)
+	}
+	return masked
 }
 
 // One returns a masked copy of one object.

@@ -72,6 +72,11 @@ func (h Hasher) FindOriginals(body map[string]any, rules []Rule, outlines Outlin
 	return found
 }
 
+// IsEmpty reports whether the hash in a recorded Secret is that of an empty value.
+func (h Hasher) IsEmpty(hash any) bool {
+	return len(h.Key) > 0 && hash == keyedPrefix+h.hashDigits(nil)
+}
+
 // addPasswords also follows the outlines, since only another object may show that a word is a password.
 func (h Hasher) addPasswords(to Originals, body map[string]any, outlines Outlines) {
 	if len(outlines) == 0 {

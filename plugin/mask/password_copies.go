@@ -215,6 +215,13 @@ func (m Masker) listQuotablePasswords(bodies []map[string]any) (values []string)
 		for _, p := range m.findPasswords(body) {
 			values = append(values, slice.Filter(p.listValues(), looksRandom)...)
 		}
+		if isSecretObject(body) {
+			values = append(values, listPasswordParts(body)...)
+			continue
+		}
+		for _, p := range m.findRandomFields(body) {
+			values = append(values, p.listValues()...)
+		}
 	}
 	return values
 }

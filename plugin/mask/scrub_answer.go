@@ -38,7 +38,7 @@ func (m Masker) Hides(body map[string]any) bool {
 	}
 	w := walk{rules: m.listRules(), seen: map[string]bool{}}
 	w.object(body, kindOr(body, kindHint(body)), nil, nil)
-	return w.hasHidden || len(m.secrets.paths(body)) > 0 || len(m.findPasswords(body)) > 0
+	return w.hasHidden || len(m.secrets.paths(body)) > 0 || len(m.findPasswords(body)) > 0 || len(m.findRandomFields(body)) > 0
 }
 
 // openValues collects the keys and values that are visible in the masked body.

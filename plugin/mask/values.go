@@ -49,14 +49,14 @@ func ScrubValue[T any](m Masker, value T) T {
 // Object returns a copy of one object for reading. Passwords and the places that a rule selects are marked. In all
 // other strings, only the secrets themselves are hidden.
 func (m Masker) Object(body map[string]any) map[string]any {
-	marker := Masker{rules: m.rules, secrets: m.secrets.onlyManifest(), Show: m.Show}
+	marker := Masker{rules: m.rules, secrets: m.secrets.onlyManifest(), Show: m.Show, skipsRandomTexts: m.skipsRandomTexts}
 	return ScrubValue(m, marker.One(m.scrubAroundPasswords(body)))
 }
 
-// scrubAroundPasswords hides the known secrets in the texts that the password rule only masks partly. A URL may be secret
+// scrubAroundPasswords hides the known secrets in the texts that are only masked partly. A URL may be secret
 // as a whole, and would no longer be found with a mark in it.
 func (m Masker) scrubAroundPasswords(body map[string]any) map[string]any {
-	partial := slice.Reject(m.findPasswords(body), password.isWhole)
+	partial := slice.Reject(append(m.findPasswords(body), m.findRandomFields(body)...), password.isWhole)
 	if len(partial) == 0 {
 		return body
 	}

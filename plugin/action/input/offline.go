@@ -61,7 +61,7 @@ func (loader *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]ma
 		loader.Note("the output leaves out %s: use --include-hooks to print the hooks of charts",
 			wording.Count(len(hooks), "hook"))
 	}
-	masker := loader.Masker(o.ShowSecrets)
+	masker := loader.Masker(o.ShowSecrets).WithoutRandomTexts()
 	masker = masker.WithSecrets(builder.FindInSecrets(results))
 	return maskObjects(results, masker, &built.Rules), nil
 }

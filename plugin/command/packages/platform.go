@@ -64,7 +64,7 @@ func shownObjects(objects []object.Object, m mask.Masker) []object.Object {
 	for i, o := range objects {
 		bodies[i] = o.Body
 	}
-	m = m.WithSecrets(mask.FindInManifest(bodies))
+	m = m.WithSecrets(mask.FindInManifest(bodies)).WithoutRandomTexts()
 	shown := make([]object.Object, len(objects))
 	for i, o := range objects {
 		shown[i] = object.Object{Body: mask.PreventApply(o.Body, m.Object(o.Body)), Origin: o.Origin}

@@ -120,14 +120,15 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	secrets := q.secrets(r.Masker, input, got)
 	result.Masker = r.newMasker(q, got)
 	scrub := result.Masker.Scrubber(secrets...)
-	q.emit(lines, scrub, false)
+	scrubLog := func(text string) string { return result.Masker.HideRandomTexts(scrub(text)) }
+	q.emit(lines, scrubLog, false)
 	result.Took = ran.Took
 	result.Secrets = secrets
 	result.Dir = f.dir
 	result.input = input
 	if r.Debugger == nil {
-		result.Stdout = scrub(string(ran.Stdout.Bytes()))
-		result.Stderr = scrub(string(ran.Stderr.Bytes()))
+		result.Stdout = scrubLog(string(ran.Stdout.Bytes()))
+		result.Stderr = scrubLog(string(ran.Stderr.Bytes()))
 	}
 	result.Panic = findPanic(ran, result.Masker, secrets)
 	var exit *process.ExitError

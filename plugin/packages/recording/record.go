@@ -82,7 +82,7 @@ func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any
 	in.Contexts = r.Result.Contexts(maxBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
-			masked["object"] = r.Result.Masker.Object(body)
+			masked["object"] = r.Result.Masker.WithoutRandomTexts().Object(body) // a replay needs them
 		}
 		result, ok := fields["filterResult"]
 		if ok && ofSecret {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -154,6 +155,9 @@ type Settings struct {
 	IsAnnounced bool `json:"announced,omitempty"`
 	// KeepsNoSecrets is set if the run kept no earlier secret values. Runs without files then keep none either.
 	KeepsNoSecrets bool `json:"keepsNoSecrets,omitempty"`
+	// Overwritten has the hashes of the secret values of others that the run has overwritten, by namespace. It is optional
+	// in format 5.
+	Overwritten map[string][]string `json:"overwritten,omitempty"`
 	// Started is the exact start of the run, which all its manifests share. It is optional in format 5.
 	Started time.Time `json:"started,omitzero"`
 	// DependsOn has the manifests that this one waited for.
@@ -186,6 +190,15 @@ type Unfinished struct {
 	Created []object.Ref `json:"created,omitempty"`
 	// HasUnwritten is set if a cancelled run didn't reach all objects.
 	HasUnwritten bool `json:"hasUnwritten,omitempty"`
+}
+
+// HideValues returns the revision for printing, without the random texts in the values of --set.
+func (r Revision) HideValues(m mask.Masker) Revision {
+	r.Overrides = slices.Clone(r.Overrides)
+	for i, o := range r.Overrides {
+		r.Overrides[i].Value = m.HideRandomTextsInJSON(o.Value)
+	}
+	return r
 }
 
 // IsGood reports whether the run succeeded.

@@ -59,7 +59,7 @@ func (d Digester) hasSecrets(body map[string]any) bool {
 	if len(body) == 0 {
 		return false
 	}
-	masker := d.Masker
+	masker := d.Masker.WithoutRandomTexts() // they can't be guessed
 	masker.Show = false
 	return masker.HasRuleFor(body) || !object.Equal(masker.One(body), body)
 }

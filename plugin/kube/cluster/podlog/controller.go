@@ -88,7 +88,7 @@ func (l ControllerLog) maskRecords(lines []Line, secrets []map[string]any) ([]Re
 				}
 				text = string(bytes.TrimSpace(data))
 			}
-			records[i].Fields[masker.Scrub(key)] = masker.Scrub(text)
+			records[i].Fields[masker.Scrub(key)] = masker.HideRandomTexts(masker.Scrub(text))
 		}
 	}
 	return records, nil

@@ -94,7 +94,7 @@ func (g Guard) Render(stream string) (string, error) {
 			return "", fmt.Errorf("the controller's response is hidden because its objects can't be parsed: %w", err)
 		}
 		for _, o := range set.Objects {
-			text, err := yamlio.Encode(mask.PreventApply(o.Body, m.masker.Object(o.Body)))
+			text, err := yamlio.Encode(mask.PreventApply(o.Body, m.masker.WithoutRandomTexts().Object(o.Body)))
 			if err != nil {
 				return "", fmt.Errorf("print %s: %w", o.Ref(), err)
 			}

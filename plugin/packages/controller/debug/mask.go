@@ -162,7 +162,7 @@ func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
 func (m masking) maskObjects(all []object.Object) []object.Object {
 	shown := make([]object.Object, len(all))
 	for i, o := range all {
-		shown[i] = object.Object{Body: mask.PreventApply(o.Body, m.masker.Object(o.Body)), Origin: o.Origin}
+		shown[i] = object.Object{Body: mask.PreventApply(o.Body, m.masker.WithoutRandomTexts().Object(o.Body)), Origin: o.Origin}
 	}
 	return shown
 }
