@@ -25,7 +25,7 @@ import (
 // warnAboutMistakes warns about files and flags that the user probably doesn't mean.
 func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) {
 	f.releases().WarnAboutOthers(p)
-	p.Findings.Add(f.releases().ListKeptValues()...)
+	p.Findings.Add(f.releases().DescribeRandomValues()...)
 	p.Findings.Add(input.ListUnusedValues(f.results)...)
 	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
 	p.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p, f.set.hasher)...)

@@ -44,6 +44,8 @@ type content struct {
 	alwaysSync bool
 	secrets    *mask.Secrets
 	emptyFiles []string
+	// values are those that the templates saw. Only the content of one release has them.
+	values map[string]any
 	// otherContexts and isIncomplete have the meaning of the fields in Result.
 	otherContexts []Release
 	isIncomplete  bool

@@ -67,11 +67,15 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	renderer := modes{Builder: b, release: r, chart: c}.withRequest(request)
 	all, err := renderer.render(ctx)
 	if err != nil {
-		return content{}, mask.ScrubError(err, answers.Objects()...)
+		return content{}, mask.ScrubError(err, append(answers.Objects(), mask.AsSecret(mask.FindInValues(r.values)))...)
 	}
+	b.noteChartSecrets(mask.FindInValues(all.values))
 	request.Release.Revision = all.releases[0].Revision
 	request.Release.Upgrade = request.Release.Revision > 1
-	renderer, all = renderer.keepRandomValues(ctx, request.Release, all)
+	renderer, all, err = renderer.keepRandomValues(ctx, request.Release, all)
+	if err != nil {
+		return content{}, fmt.Errorf("release %s: find the live values that its chart generates: %w", r.name, err)
+	}
 	of := &all.releases[0]
 	of.DecisiveNull, err = b.HelmUpgrade.findDecisiveNull(ctx, renderer.renderings, request.Release)
 	if err != nil {
@@ -167,7 +171,7 @@ func (b Builder) releaseNamespace(r release) string {
 // toContent converts the result of a release. It sets the release's namespace as the
 // DefaultNamespace of every object.
 func (b Builder) toContent(r release, result *chart.Result) content {
-	var all content
+	all := content{values: result.Values}
 	all.Objects, all.Warnings = keepLastCopies(slices.Concat(result.CRDs, result.Objects), b.releaseNamespace(r))
 	for i := range all.Objects {
 		all.Objects[i].DefaultNamespace = r.namespace

@@ -19,6 +19,8 @@ import (
 type collected struct {
 	mu      sync.Mutex
 	secrets *mask.Secrets
+	// chartSecrets are the arguments for mask.NewChartSecrets.
+	chartSecrets []string
 	// empty has the values files without content.
 	empty       []string
 	secretFiles []SecretFile

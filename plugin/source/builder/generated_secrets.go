@@ -1,26 +1,30 @@
 package builder
 
 import (
+	"cmp"
 	"context"
+	"encoding/base64"
 	"errors"
 	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 )
 
-// SecretGenerator is a release whose Secrets may get other values in each run. Values are in base64. They identify the
+// SecretGenerator is a release whose secret values, see ListSecretValues, may change in each run. Values are in base64. They identify the
 // release, since a kustomization may rename its Secrets.
 type SecretGenerator struct {
 	Release string
 	// IsOfProgram is set if the program helmfile has rendered the release. A chart can't look up its live values
 	// then, so a new certificate counts too, and not only random text.
 	IsOfProgram bool
-	// rendered has the values of the release's Secrets.
+	// rendered has the secret values of the release.
 	rendered secretValues
 	// hasRandomText is false for a chart that only generates keys. listCertificates is nil unless it generates keys.
 	hasRandomText    bool
@@ -31,7 +35,7 @@ type SecretGenerator struct {
 
 // FindGenerated returns the generated ones among some values. It only renders the release again if that has one of them.
 func (g SecretGenerator) FindGenerated(ctx context.Context, values sets.Set[string]) (sets.Set[string], error) {
-	var places []secretKey
+	var places []links.Setting
 	for place, value := range g.rendered {
 		if values.Has(value) && (g.IsOfProgram || g.hasRandomText || g.isLoneKey(value)) {
 			places = append(places, place)
@@ -47,8 +51,9 @@ func (g SecretGenerator) FindGenerated(ctx context.Context, values sets.Set[stri
 	generated := sets.New[string]()
 	for _, place := range places {
 		value := g.rendered[place]
-		isNewKey := first[place] != value && g.isLoneKey(value) // the samples have constant keys
-		if first[place] != second[place] || isNewKey {
+		isNewKey := first[place] != value && g.isLoneKey(value)                          // the samples have constant keys
+		isLostInSample := first[place] == "" && place.Holder.GroupKind() != kinds.Secret // a constant doesn't look like a password
+		if first[place] != second[place] || isNewKey || isLostInSample {
 			generated.Insert(value)
 		}
 	}
@@ -61,27 +66,32 @@ func (g SecretGenerator) isLoneKey(value string) bool {
 	return g.listCertificates != nil && object.HasPrivateKey(value) && !g.listCertificates().Covers(value)
 }
 
-// secretValues has the data of rendered Secrets.
-type secretValues map[secretKey]string
+// secretValues has the results of ListSecretValues for some objects.
+type secretValues map[links.Setting]string
 
-type secretKey struct {
-	secret object.Ref
-	key    string
+// ListSecretValues returns the results of mask.ListNamedValues in base64. body may be nil.
+func ListSecretValues(body map[string]any) map[string]string {
+	values := mask.ListNamedValues(body)
+	for key, value := range values {
+		values[key] = base64.StdEncoding.EncodeToString([]byte(value))
+	}
+	return values
 }
 
-// listSecretValues copies the data of the Secrets among some objects.
-func listSecretValues(objects []*object.Object) secretValues {
+// collectSecretValues takes the namespace for the objects without one.
+func collectSecretValues(objects []*object.Object, namespace string) secretValues {
 	all := secretValues{}
 	for _, o := range objects {
-		if !object.IsSecret(o.Body) {
-			continue
-		}
-		data := fields.MapAt(object.FoldStringData(o.Body), "data")
-		for key := range data {
-			all[secretKey{o.Ref(), key}] = fields.TextAt(data, key)
+		for key, value := range ListSecretValues(o.Body) {
+			all[links.Setting{Holder: locate(o.Ref(), namespace), Key: key}] = value
 		}
 	}
 	return all
+}
+
+func locate(ref object.Ref, namespace string) object.Ref {
+	ref.Namespace = cmp.Or(ref.Namespace, namespace)
+	return ref
 }
 
 // listTemplated returns the objects and hooks of the content of one release.
@@ -95,7 +105,7 @@ type secretGenerators struct {
 	all []SecretGenerator
 }
 
-// add ignores a release without Secrets.
+// add ignores a release without secret values.
 func (s *secretGenerators) add(g SecretGenerator) {
 	if len(g.rendered) == 0 {
 		return
@@ -131,7 +141,7 @@ func (m modes) newSecretGenerator(release chart.Release, result *chart.Result) S
 	renderings := m.chart.NewRenderings(request)
 	generator := SecretGenerator{
 		Release:       release.Name,
-		rendered:      listSecretValues(objects),
+		rendered:      collectSecretValues(objects, release.Namespace),
 		hasRandomText: hasRandomText,
 		renderTwice: func(ctx context.Context) (secretValues, secretValues, error) {
 			return renderTextSamples(ctx, renderings, release)
@@ -155,7 +165,7 @@ func renderTextSamples(ctx context.Context, r *chart.Renderings, release chart.R
 		if err != nil { // its text may quote secrets, and the real rendering has succeeded
 			return nil, nil, errors.New("the chart fails with other random values")
 		}
-		all = append(all, listSecretValues(listTemplated(result.Objects, result.Hooks)))
+		all = append(all, collectSecretValues(listTemplated(result.Objects, result.Hooks), release.Namespace))
 	}
 	return all[0], all[1], nil
 }

@@ -47,7 +47,7 @@ func (b Builder) newSecondRenderer(m Manifest, program helmfile.Program) secondR
 // also marks the generated fields.
 func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, renderAgain secondRenderer) error {
 	of := &part.releases[0]
-	values := listSecretValues(part.listTemplated())
+	values := collectSecretValues(part.listTemplated(), "")
 	b.secretGenerators.add(SecretGenerator{
 		Release:     of.Name,
 		IsOfProgram: true,
@@ -57,7 +57,7 @@ func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, rend
 			if err != nil {
 				return nil, nil, err
 			}
-			return values, listSecretValues(second.listTemplated()), nil
+			return values, collectSecretValues(second.listTemplated(), ""), nil
 		},
 	})
 	of.FindHookSamples = func(ctx context.Context) ([]helm.Hook, error) {

@@ -24,8 +24,12 @@ type History interface {
 	HelmRevision(ctx context.Context, r Release) (int, error)
 	// Owns reports whether a live object is one that Helm would have marked as part of the release.
 	Owns(release helm.Key, live map[string]any) bool
-	// HasWritten reports whether a live Secret is an object or a hook of the release, or has stayed after it.
+	// HasWritten reports whether a live object belongs to the release or to its hooks, or has stayed after it.
 	HasWritten(release helm.Key, live map[string]any) bool
+	// FindApplied returns an object as the record has it, or nil.
+	FindApplied(ref object.Ref) map[string]any
+	// ListWorkloads returns the recorded workloads of the release. It is empty if the record has further releases.
+	ListWorkloads(release helm.Key) []object.Ref
 	// HasOtherInputs reports whether the last apply had another chart or other values than r.Inputs.
 	HasOtherInputs(r Release) bool
 }

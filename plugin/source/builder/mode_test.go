@@ -110,4 +110,6 @@ metadata: {name: a}
 
 func (past) Owns(helm.Key, map[string]any) bool       { return false }
 func (past) HasWritten(helm.Key, map[string]any) bool { return false }
+func (past) FindApplied(object.Ref) map[string]any    { return nil }
+func (past) ListWorkloads(helm.Key) []object.Ref      { return nil }
 func (past) HasOtherInputs(Release) bool              { return false }

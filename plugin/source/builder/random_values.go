@@ -4,28 +4,27 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/klog/v2"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// A chart without lookup makes a new password in each run. If that is the whole value of a Secret's key, its call can
-// return the live value instead. The chart's copies and checksums of the password then stay the same too.
+// A chart without lookup makes a new password in each run. If that is a whole secret value, its call can return the live
+// value instead. The chart's copies and checksums of the password then stay the same too.
 
 // maxEncodings allows for a password that is itself the base64 of a random text.
 const maxEncodings = 2
 
-// randomValue is the key of a Secret whose value comes from one call of a random function.
+// randomValue is a secret value that comes from one call of a random function.
 type randomValue struct {
-	secretKey
+	links.Setting
 	// call is a position in chart.Result.RandomTexts. encodings is how often that result is put into base64 for the
 	// Secret's data. It is 0 for randBytes, which returns base64.
 	call      int
@@ -36,14 +35,57 @@ type randomValue struct {
 
 // keepRandomValues renders the release again with the live values. If that doesn't keep them, it returns its arguments,
 // and the plan warns.
-func (m modes) keepRandomValues(ctx context.Context, release chart.Release, first content) (modes, content) {
+func (m modes) keepRandomValues(ctx context.Context, release chart.Release, first content) (modes, content, error) {
 	if m.Cluster == nil || m.History == nil || m.HelmUpgrade != nil || m.Constants || m.Unresolved {
-		return m, first
+		return m, first, nil
 	}
-	values, err := m.findRandomValues(ctx, release)
+	result, err := m.renderings.Render(ctx, release, chart.NoSample) // the release has this rendering already
+	if err != nil {
+		return m, first, err
+	}
+	generator := m.newSecretGenerator(release, result)
+	if len(generator.rendered) == 0 {
+		return m, first, nil
+	}
+	cluster := m.newLiveValues(release, result)
+	replaced := cluster.findReplaced(ctx, generator.rendered)
+	values := cluster.complete(ctx, matchCalls(generator.rendered, result.RandomTexts), replaced)
+	if cluster.err != nil {
+		return m, first, cluster.err
+	}
+	if len(result.Lookups) > 0 { // such a chart may only make a new value once, because its values ask for a rotation
+		values = selectGenerated(ctx, generator, values)
+	}
+	m, all := m.renderWithLiveValues(ctx, release, first, values)
+	result, err = m.renderings.Render(ctx, release, chart.NoSample)
+	if err != nil {
+		return m, all, err
+	}
+	generator = m.newSecretGenerator(release, result)
+	for _, v := range matchCalls(generator.rendered, result.RandomTexts) {
+		m.noteChartSecrets([]string{result.RandomTexts[v.call]})
+	}
+	all.releases[0].LostValues = listLostValues(ctx, generator, replaced)
+	return m, all, nil
+}
+
+// selectGenerated returns the values that would change in every run. It returns none if that is unknown.
+func selectGenerated(ctx context.Context, generator SecretGenerator, values []randomValue) []randomValue {
+	candidates := sets.New[string]()
+	for _, v := range values {
+		candidates.Insert(generator.rendered[v.Setting])
+	}
+	generated, err := generator.FindGenerated(ctx, candidates)
+	if err != nil { // the plan meets the same error
+		return nil
+	}
+	return slice.Filter(values, func(v randomValue) bool { return generated.Has(generator.rendered[v.Setting]) })
+}
+
+// renderWithLiveValues returns m and first unless the new rendering has the live values.
+func (m modes) renderWithLiveValues(ctx context.Context, release chart.Release, first content, values []randomValue) (modes, content) {
 	pins := choosePins(values)
-	if err != nil || len(pins) == 0 {
-		klog.FromContext(ctx).V(4).Info("no random value is kept", "release", release.Name, "error", err)
+	if len(pins) == 0 {
 		return m, first
 	}
 	request := m.request
@@ -57,39 +99,39 @@ func (m modes) keepRandomValues(ctx context.Context, release chart.Release, firs
 	if err != nil {
 		return m, first
 	}
-	rendered := listSecretValues(listTemplated(result.Objects, result.Hooks))
+	rendered := collectSecretValues(listTemplated(result.Objects, result.Hooks), release.Namespace)
 	kept := map[object.Ref][]string{}
 	for _, v := range values {
 		if _, isPinned := pins[v.call]; !isPinned {
 			continue
 		}
-		if rendered[v.secretKey] != v.live { // YAML may read an unquoted value in another way
+		if rendered[v.Setting] != v.live { // YAML may read an unquoted value in another way
 			return m, first
 		}
-		kept[v.secret] = append(kept[v.secret], v.key)
+		kept[v.Holder] = append(kept[v.Holder], v.Key)
 	}
 	second.releases[0].KeptValues = kept
+	m.noteChartSecrets(slices.Collect(maps.Values(pins))) // two calls may now have one text, which matchCalls leaves out
 	return again, second
 }
 
-// findRandomValues returns the random values of a rendering that would replace live values of the release in every run.
-func (m modes) findRandomValues(ctx context.Context, release chart.Release) ([]randomValue, error) {
-	result, err := m.renderings.Render(ctx, release, chart.NoSample) // the release has this rendering already
-	if err != nil || len(result.RandomTexts) == 0 {
-		return nil, err
+// listLostValues returns the replaced values whose successors are generated, or may be.
+func listLostValues(ctx context.Context, generator SecretGenerator, replaced map[links.Setting]replacedValue) (lost []LostValue) {
+	for _, successor := range slices.SortedFunc(maps.Keys(replaced), compareSettings) {
+		value := generator.rendered[successor]
+		if value == replaced[successor].value {
+			continue
+		}
+		generated, err := generator.FindGenerated(ctx, sets.New(value))
+		if err != nil || generated.Has(value) {
+			lost = append(lost, LostValue{Earlier: replaced[successor].Setting, Successor: successor})
+		}
 	}
-	generator := m.newSecretGenerator(release, result)
-	values, err := m.readLiveValues(ctx, release, matchCalls(generator.rendered, result.RandomTexts))
-	if err != nil || len(values) == 0 || len(result.Lookups) == 0 {
-		return values, err
-	}
-	// A chart with lookup may only make a new value once, because its values ask for a rotation.
-	candidates := sets.New[string]()
-	for _, v := range values {
-		candidates.Insert(generator.rendered[v.secretKey])
-	}
-	generated, err := generator.FindGenerated(ctx, candidates)
-	return slice.Filter(values, func(v randomValue) bool { return generated.Has(generator.rendered[v.secretKey]) }), err
+	return lost
+}
+
+func compareSettings(a, b links.Setting) int {
+	return cmp.Or(object.CompareRefs(a.Holder, b.Holder), cmp.Compare(a.Key, b.Key))
 }
 
 // matchCalls returns the values that equal the result of exactly one call, sorted.
@@ -104,37 +146,12 @@ func matchCalls(rendered secretValues, texts []string) (values []randomValue) {
 	for place, value := range rendered {
 		if len(calls[value]) == 1 {
 			found := calls[value][0]
-			found.secretKey = place
+			found.Setting = place
 			values = append(values, found)
 		}
 	}
-	slices.SortFunc(values, func(a, b randomValue) int {
-		return cmp.Or(object.CompareRefs(a.secret, b.secret), cmp.Compare(a.key, b.key))
-	})
+	slices.SortFunc(values, func(a, b randomValue) int { return compareSettings(a.Setting, b.Setting) })
 	return values
-}
-
-// readLiveValues leaves out the values that the cluster lacks. It takes none from the Secret of another release, which a
-// kustomization may be about to rename.
-func (m modes) readLiveValues(ctx context.Context, release chart.Release, values []randomValue) (found []randomValue, _ error) {
-	secrets := map[object.Ref]map[string]any{}
-	for _, v := range values {
-		if _, isRead := secrets[v.secret]; !isRead {
-			live, err := m.Cluster.Lookup(ctx, "v1", "Secret", cmp.Or(v.secret.Namespace, release.Namespace), v.secret.Name)
-			if err != nil {
-				return nil, err
-			}
-			secrets[v.secret] = nil
-			if len(live) > 0 && m.History.HasWritten(helm.Key{Name: release.Name, Namespace: release.Namespace}, live) {
-				secrets[v.secret] = live
-			}
-		}
-		v.live = fields.TextAt(secrets[v.secret], "data", v.key)
-		if v.live != "" {
-			found = append(found, v)
-		}
-	}
-	return found, nil
 }
 
 // choosePins returns the result for each call. It leaves out a call whose keys have different live values, and a value of

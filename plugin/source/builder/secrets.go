@@ -30,7 +30,15 @@ func (b Builder) findSecrets(built content) *mask.Secrets {
 	for _, r := range built.releases {
 		names = append(names, r.ListNames()...)
 	}
-	return built.secrets.With(b.secrets()).With(mask.NewSecrets(flags...)).WithNames(bodies, names...)
+	ofCharts := mask.NewChartSecrets(b.collected.chartSecrets, bodies)
+	return built.secrets.With(b.secrets()).With(mask.NewSecrets(flags...)).With(ofCharts).WithNames(bodies, names...)
+}
+
+// noteChartSecrets takes values that a chart may have put anywhere in its objects.
+func (b Builder) noteChartSecrets(values []string) {
+	b.collected.mu.Lock()
+	defer b.collected.mu.Unlock()
+	b.collected.chartSecrets = append(b.collected.chartSecrets, values...)
 }
 
 // ListNames returns the names of the release, of its namespace and of its chart.

@@ -244,8 +244,10 @@ type Release struct {
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.
 	Unanswered []string
-	// KeptValues has the keys of each Secret for which a random function has returned the live value.
+	// KeptValues has the secret values of each object for which a random function has returned the live value.
 	KeptValues map[object.Ref][]string
+	// LostValues couldn't be kept in that way.
+	LostValues []LostValue
 	// UnusedValues are warnings about keys of the values that have no effect.
 	UnusedValues []string
 	// DecisiveNull is the key of a null for which Helm 3 may render something else. It is only set for a HelmUpgrade.

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -23,7 +24,7 @@ import (
 // maxNamedKeys limits the keys of a Secret in one message.
 const maxNamedKeys = 5
 
-// SecretWrite is a Secret that a run writes, as an object or as a hook.
+// SecretWrite is an object with secret values that a run writes, as an object or as a hook.
 type SecretWrite struct {
 	Manifest string
 	Ref      object.Ref
@@ -41,21 +42,28 @@ type SecretWrite struct {
 func (w SecretWrite) Check(
 	ctx context.Context, generators []builder.SecretGenerator,
 ) (reason string, findings plan.Findings, _ error) {
-	replaced := plan.ListReplacedKeys(w.Live, w.Desired)
+	if len(generators) == 0 {
+		return "", nil, nil
+	}
+	desired := builder.ListSecretValues(w.Desired)
+	live := builder.ListSecretValues(w.Live)
+	replaced := slice.Filter(fields.SortedKeys(live), func(key string) bool {
+		return live[key] != "" && desired[key] != "" && desired[key] != live[key]
+	})
 	values := sets.New[string]()
 	for _, key := range replaced {
-		values.Insert(w.readDesired(key))
+		values.Insert(desired[key])
 	}
 	for _, g := range generators {
 		generated, err := g.FindGenerated(ctx, values)
-		keys := slice.Filter(replaced, func(key string) bool { return generated.Has(w.readDesired(key)) })
+		keys := slice.Filter(replaced, func(key string) bool { return generated.Has(desired[key]) })
 		switch {
 		case err != nil && g.IsOfProgram:
 			return "", nil, fmt.Errorf("render release %s again, to check %s for generated values: %w", g.Release, w.Ref, err)
 		case err != nil:
 			findings.Add(w.describeUnchecked(err))
 		case len(keys) == 0:
-		case g.IsOfProgram && w.whyKept != whyTakenBack:
+		case g.IsOfProgram && w.whyKept != whyTakenBack && object.IsSecret(w.Desired):
 			return fmt.Sprintf("release %s generates a new value for %s on every run, and lookup can't find the live one with the program helmfile: "+
 				"use the type helm for this release, or set the value in its values", g.Release, wording.List(keys, maxNamedKeys)), nil, nil
 		case w.keep != nil:
@@ -76,8 +84,6 @@ func (w SecretWrite) keepingIn(o *object.Object, why string) SecretWrite {
 	return w
 }
 
-func (w SecretWrite) readDesired(key string) string { return fields.TextAt(w.Desired, "data", key) }
-
 func (w SecretWrite) describeGenerated(release string, keys []string) plan.Finding {
 	advice := "To keep the live value, set it in the chart's values"
 	switch {
@@ -87,7 +93,8 @@ func (w SecretWrite) describeGenerated(release string, keys []string) plan.Findi
 		advice += ", or add a rebase rule: " + manual.GeneratedValues
 	}
 	content := "new random text"
-	if !slices.ContainsFunc(keys, func(key string) bool { return !object.HasPrivateKey(w.readDesired(key)) }) {
+	desired := builder.ListSecretValues(w.Desired)
+	if !slices.ContainsFunc(keys, func(key string) bool { return !object.HasPrivateKey(desired[key]) }) {
 		content = "a new private key"
 	}
 	return plan.Warning(failon.TypeGeneratedValue, "%s: release %s replaces %s by %s in every run. %s",
@@ -99,20 +106,27 @@ func (w SecretWrite) describeUnchecked(cause error) plan.Finding {
 		w.Ref.Brief(), cause).In(w.Manifest).About(w.Ref)
 }
 
-// ListKeptValues returns a note for each Secret whose random values the build has replaced by the live ones.
-func (s Set) ListKeptValues() (notes plan.Findings) {
+// DescribeRandomValues returns a note for each object whose random values the build has replaced by the live ones. It
+// warns about the renamed values that it couldn't keep.
+func (s Set) DescribeRandomValues() (findings plan.Findings) {
 	for _, r := range s.listApplied() {
 		for _, ref := range slices.SortedFunc(maps.Keys(r.KeptValues), object.CompareRefs) {
-			notes.Add(plan.Note(plan.TypeSecret, "release %s keeps the live %s of Secret %s, which its chart makes at random. To rotate a value, set it",
-				r.Name, wording.List(r.KeptValues[ref], maxNamedKeys), ref.Name).In(r.manifest))
+			findings.Add(plan.Note(plan.TypeSecret, "release %s keeps the live %s of %s %s, which its chart makes at random. To rotate a value, set it",
+				r.Name, wording.List(r.KeptValues[ref], maxNamedKeys), ref.Kind, ref.Name).In(r.manifest))
+		}
+		for _, lost := range r.LostValues {
+			findings.Add(plan.Warning(failon.TypeGeneratedValue,
+				"%s: release %s generates a new %s in place of %s of %s. To keep the live value, set it in the chart's values",
+				lost.Successor.Holder.Brief(), r.Name, lost.Successor.Key, lost.Earlier.Key, lost.Earlier.Holder.Brief(),
+			).In(r.manifest).About(lost.Successor.Holder))
 		}
 	}
-	return notes
+	return findings
 }
 
 // CheckGeneratedSecrets is SecretWrite.Check for an object of a plan. It adds the warnings to the plan.
 func (s Set) CheckGeneratedSecrets(ctx context.Context, p *plan.Plan, o *plan.Object) (string, error) {
-	if o.Live == nil || !object.IsSecret(o.Request.Send) {
+	if o.Live == nil || o.Request.Send == nil {
 		return "", nil
 	}
 	result, _ := s.findResult(o.Manifest)
@@ -130,7 +144,7 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, p *plan.Plan) (string, err
 		generators := slice.Filter(result.SecretGenerators, func(g builder.SecretGenerator) bool { return g.Release == r.Name })
 		for i, hook := range r.Hooks {
 			isDue := slices.ContainsFunc([]helm.Event{r.before, r.after}, hook.On)
-			if len(generators) == 0 || !isDue || !object.IsSecret(hook.Object.Body) {
+			if len(generators) == 0 || !isDue || kinds.IsWorkload(hook.Object.Ref()) || len(builder.ListSecretValues(hook.Object.Body)) == 0 {
 				continue
 			}
 			write := SecretWrite{Manifest: r.manifest, Ref: hookRef(hook, r.RunNamespace), Desired: object.FoldStringData(hook.Object.Body)}
@@ -146,12 +160,12 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, p *plan.Plan) (string, err
 	return "", nil
 }
 
-// checkGeneratedHook reads the live Secret of a write, and checks the write. No rule can keep the values of a hook. So
+// checkGeneratedHook reads the live Secret or ConfigMap of a write, and checks the write. No rule can keep the values of a hook. So
 // a hook that its author has marked to be kept gets the live ones, and so does one that has stayed with a PVC.
 func (s Set) checkGeneratedHook(
 	ctx context.Context, p *plan.Plan, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
 ) (string, error) {
-	live, err := s.Client.Lookup(ctx, "v1", "Secret", write.Ref.Namespace, write.Ref.Name)
+	live, err := s.Client.Lookup(ctx, "v1", write.Ref.Kind, write.Ref.Namespace, write.Ref.Name)
 	if err != nil && generators[0].IsOfProgram {
 		return "", err
 	}
@@ -163,6 +177,7 @@ func (s Set) checkGeneratedHook(
 	}
 	write.Live = live
 	switch {
+	case !object.IsSecret(write.Desired):
 	case plan.IsKeptFor(live, write.Manifest):
 		write = write.keepingIn(&hook.Object, whyTakenBack)
 	case helm.HasKeepMark(write.Desired):

@@ -43,6 +43,30 @@ func (h history) HasWritten(release helm.Key, live map[string]any) bool {
 	return isHook || helm.FindRelease(live) == release || plan.IsKeptFor(live, h.manifest) || h.Owns(release, live)
 }
 
+// FindApplied implements builder.History.
+func (h history) FindApplied(ref object.Ref) map[string]any {
+	rec := h.set.Records[h.manifest]
+	if rec == nil {
+		return nil
+	}
+	entry, _ := rec.Find(ref)
+	return entry.LastApplied()
+}
+
+// ListWorkloads implements builder.History.
+func (h history) ListWorkloads(release helm.Key) (refs []object.Ref) {
+	rec := h.set.Records[h.manifest]
+	if rec == nil || len(rec.Renderings) != 1 || rec.Renderings[0].Release != release.Name {
+		return nil
+	}
+	for _, e := range rec.Entries {
+		if kinds.IsWorkload(e.Key.Ref()) {
+			refs = append(refs, e.Key.Ref())
+		}
+	}
+	return refs
+}
+
 // isOfOtherRelease tells the releases of one helmfile apart. The record doesn't, so it relies on the usual
 // labels, and then on the namespace.
 func isOfOtherRelease(rec *state.Record, own helm.Key, u *unstructured.Unstructured) bool {
