@@ -51,6 +51,14 @@ func (c *Certificates) Add(value any) {
 	}
 }
 
+// Has reports whether a value of a Secret is a certificate, or the private key of one of these.
+func (c Certificates) Has(value string) bool {
+	if HasPrivateKey(value) {
+		return c.Covers(value)
+	}
+	return HasCertificate(value)
+}
+
 // Covers reports whether one of the certificates belongs to the private key in a value of a Secret.
 func (c Certificates) Covers(value string) bool {
 	for _, certificate := range c {

@@ -67,15 +67,11 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, st *stage) error {
 // listReplacedPasswords leaves out the certificates, and the private keys that are renewed with theirs.
 func (u *upgrade) listReplacedPasswords(live, desired map[string]any) []string {
 	return slices.DeleteFunc(plan.ListReplacedKeys(live, desired), func(key string) bool {
-		value := fields.TextAt(desired, "data", key)
-		if !object.HasPrivateKey(value) {
-			return object.HasCertificate(value)
-		}
 		var certificates object.Certificates
 		for _, secret := range indexSecrets(u.Objects, u.Hooks) {
 			certificates.Add(secret)
 		}
-		return certificates.Covers(value)
+		return certificates.Has(fields.TextAt(desired, "data", key))
 	})
 }
 

@@ -44,7 +44,7 @@ func combine(searches ...search) search {
 // allChecks returns the checks in the order of their output. Each has a row in package failon.
 func allChecks() []effectType {
 	return []effectType{
-		{failon.DataEffect, combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters)},
+		{failon.DataEffect, combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters, findReplacedPasswords)},
 		{failon.SecondWriterEffect, findSecondWriters},
 		{failon.EndpointsEffect, combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
 		{failon.MissingReferenceEffect, combine(findMissingReferences, findStalledHooks)},
