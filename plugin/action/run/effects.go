@@ -51,6 +51,7 @@ func (compared *objectPlan) addEffects(ctx context.Context, finder effects.Finde
 	whole.Findings = append(whole.Findings.Remarks(), find(ctx, selected)...)
 	whole.Findings.Add(effects.CheckAnnotations(selected)...)
 	if compared.guardsHandEdits() {
+		whole.Findings.Add(preflight.WarnAboutSecretLosses(selected)...)
 		whole.Findings.Add(preflight.WarnAboutHandEdits(selected)...)
 	}
 	return ctx.Err()

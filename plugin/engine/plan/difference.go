@@ -52,6 +52,8 @@ type Difference struct {
 	RestartsPods bool `json:"-"`
 	// IsByHand is set if writing the difference overwrites an edit that a person has made since the last apply.
 	IsByHand bool `json:"-"`
+	// LosesSecret is set if writing the difference overwrites a value of a Secret that others have written.
+	LosesSecret bool `json:"-"`
 	// Added is set in a report if the field was added by hand.
 	Added bool `json:"-"`
 }

@@ -46,7 +46,9 @@ type Plan struct {
 	// They only have effects. SparedHooks are the hooks that these policies must not delete, as their charts name them.
 	HookDeletions []*Object
 	SparedHooks   []object.Ref
-	Leftover      []Leftover
+	// HookUpdates are the writes of those hooks whose Secrets have values of others.
+	HookUpdates []*Object
+	Leftover    []Leftover
 	// Lingering are the live objects that have left the files, and that the run doesn't delete. They only have
 	// Ref and Live.
 	Lingering []*Object

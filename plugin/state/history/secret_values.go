@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -37,7 +38,28 @@ func (h *History) ListHashAges() map[string]int {
 			}
 		}
 	}
+	for _, hashes := range h.ListOverwritten() {
+		for _, hash := range hashes {
+			ages[hash] = 0 // no file has such a value
+		}
+	}
 	return ages
+}
+
+// ListOverwritten returns Settings.Overwritten of the last good revisions, and of the runs after them.
+func (h *History) ListOverwritten() map[string][]string {
+	restorable := h.listRestorableRevisions()
+	all := map[string][]string{}
+	for _, r := range h.Revisions {
+		isRecent := slices.ContainsFunc(restorable, func(good Revision) bool { return good.Number <= r.Number })
+		if !isRecent && len(restorable) > 0 {
+			continue
+		}
+		for namespace, hashes := range r.Settings.Overwritten {
+			all[namespace] = append(all[namespace], hashes...)
+		}
+	}
+	return all
 }
 
 // listRestorableEnds returns the ends of the restorable revisions, in their order.
@@ -58,7 +80,7 @@ func (h *History) listRestorableRevisions() (found []Revision) {
 	isLeft := map[int]bool{}
 	hasStart := false
 	for _, r := range slices.Backward(h.Revisions) {
-		if hasStart && len(found) >= minSecretRevisions {
+		if hasStart && h.countDistinct(found) >= minSecretRevisions {
 			break
 		}
 		hasRun := h.HasRun(r)
@@ -73,6 +95,18 @@ func (h *History) listRestorableRevisions() (found []Revision) {
 		isLeft[r.RollbackFrom] = true
 	}
 	return found
+}
+
+// countDistinct counts revisions with the same objects as one.
+func (h *History) countDistinct(revisions []Revision) int {
+	var distinct []map[contentID]bool
+	for _, r := range revisions {
+		contents := collectIDs(h.versions.at(runEnd(r.Number)))
+		if !slices.ContainsFunc(distinct, func(other map[contentID]bool) bool { return maps.Equal(other, contents) }) {
+			distinct = append(distinct, contents)
+		}
+	}
+	return len(distinct)
 }
 
 // ListCurrentHashes returns the hashes that the selected objects have after the newest revision.
@@ -93,6 +127,9 @@ func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
 	}
 	current := h.ListCurrentHashes(changed.Has)
 	namespaces := sets.New[string]()
+	for _, r := range h.Revisions {
+		namespaces.Insert(slices.Collect(maps.Keys(r.Settings.Overwritten))...)
+	}
 	for _, e := range earlier {
 		if !current[e.Key.Ref()].HasAll(e.ListHashes()...) {
 			namespaces.Insert(e.Key.Namespace)

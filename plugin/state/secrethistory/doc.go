@@ -19,7 +19,8 @@
 // # Invariants
 //
 //   - A value is only stored if one of the last good revisions has its hash. These are the last two, and all since
-//     the last run that has succeeded in all its manifests.
+//     the last run that has succeeded in all its manifests. Revisions with the same objects count as one. A revision
+//     also has the hashes of the values of others that its run has overwritten.
 //   - Read hashes each value again, so a changed Secret can't give a rollback other values.
 //   - A Secret of the same name with another type is neither read, written nor deleted.
 //   - The requests are get, patch and delete, which every role for deployers has.

@@ -42,11 +42,19 @@ func (k *Keeper) Read(ctx context.Context, namespace string) (mask.Originals, er
 	return k.Hasher.Verify(stored), nil
 }
 
-// Keep stores the values that the replacements remove, if the last good revisions have them.
-func (k *Keeper) Keep(ctx context.Context, past *history.History, replacements map[object.Ref]Replacement) error {
+// Keep stores the values that the replacements remove, if the last good revisions have them. It also stores the
+// overwritten values of others, which are given by namespace.
+func (k *Keeper) Keep(
+	ctx context.Context, past *history.History, replacements map[object.Ref]Replacement, overwritten map[string]mask.Originals,
+) error {
 	lost, err := k.findReplacedValues(past, replacements)
 	if err != nil {
 		return err
+	}
+	for namespace, values := range overwritten {
+		values = maps.Clone(values)
+		maps.Copy(values, lost[namespace])
+		lost[namespace] = values
 	}
 	ages := sync.OnceValue(past.ListHashAges)
 	return k.forEach(sets.KeySet(lost), func(namespace string) error {

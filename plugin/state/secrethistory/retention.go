@@ -78,6 +78,9 @@ func listNeededHashes(
 		live = past.ListCurrentHashes(isInside)
 	}
 	needed := map[string]sets.Set[string]{}
+	for namespace, hashes := range past.ListOverwritten() {
+		needed[namespace] = sets.New(hashes...)
+	}
 	for _, e := range past.ListRestorable(isInside) {
 		if needed[e.Key.Namespace] == nil {
 			needed[e.Key.Namespace] = sets.New[string]()

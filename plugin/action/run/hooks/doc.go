@@ -17,6 +17,7 @@
 //   - The record doesn't list hooks, so that they are neither drift nor pruned.
 //   - Only hooks and objects of the release are replaced or updated. Any other object
 //     that has the name of a hook is an error.
+//   - A Secret or a ConfigMap is only replaced if the server refuses its update.
 //   - A CustomResourceDefinition is never deleted. Other objects that may hold data pass the gate of package
 //     deletion while the run is planned (plan_deletion.go).
 //   - Nothing is written once the lock of the manifest may be lost.

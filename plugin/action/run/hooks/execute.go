@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -42,6 +44,10 @@ func (h *hook) planWrite(
 	policy.FieldManager = h.Policy.FieldManager
 	policy.ForceConflicts = true
 	policy.Strategies = readStrategy
+	if h.holdsSettings() && h.mayDelete(helm.BeforeCreation) { // the update must also remove the keys that Helm has applied
+		policy.AdoptApplied = true
+		policy.Replaceable = sets.New(h.ref())
+	}
 	planned, err := planner.Planner{
 		Cluster: h.Cluster,
 		Policy:  policy,

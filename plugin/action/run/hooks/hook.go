@@ -12,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
@@ -19,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -47,6 +49,9 @@ func (h *hook) run(ctx context.Context) error {
 	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
+	if old != nil && h.holdsSettings() && old.GetDeletionTimestamp() == nil {
+		return h.update(ctx, old)
+	}
 	h.replaces = old != nil && (h.mayDelete(helm.BeforeCreation) || readiness.HasFinished(old.Object))
 	if h.replaces {
 		if err := h.delete(ctx, old); err != nil {
@@ -55,6 +60,22 @@ func (h *hook) run(ctx context.Context) error {
 	}
 	err = h.writeAndWait(ctx)
 	h.replaces = false
+	return err
+}
+
+// holdsSettings reports whether the hook is a Secret or a ConfigMap. A run that ends between its deletion and its creation
+// would lose the only copy of its values, so it is only replaced if the server refuses its update.
+func (h *hook) holdsSettings() bool {
+	return h.Object.Ref().GroupKind() == kinds.Secret || h.Object.Ref().GroupKind() == kinds.ConfigMap
+}
+
+// update writes a Secret or a ConfigMap in place. A Secret that has stayed with a PVC is the hook's again.
+func (h *hook) update(ctx context.Context, old *unstructured.Unstructured) error {
+	if err := h.writeAndWait(ctx); err != nil || !plan.IsKeptFor(old.Object, h.Manifest) {
+		return err
+	}
+	options := cluster.WriteOptions{Manager: h.Policy.FieldManager}
+	_, err := h.Cluster.Patch(ctx, h.mapping, h.namespace, h.Object.Name(), types.MergePatchType, plan.KeptMark{}.Patch(), options)
 	return err
 }
 

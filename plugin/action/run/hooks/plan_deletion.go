@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -39,6 +43,7 @@ func (r Runner) PlanDeletion(
 	case kinds.Secret:
 		gate.NoteRegeneratedSecret(ctx, run, o)
 		gate.NoteFoundClaims(ctx, run, o)
+		return h.planSecretUpdate(ctx, run, o)
 	case kinds.ServiceAccount:
 		if reason := gate.CheckHookAccount(ctx, run, o.Ref); reason != "" {
 			h.spare(run, reason)
@@ -61,6 +66,21 @@ func followsPolicy(h helm.Hook) bool {
 	}
 	keepsRunning := kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends
 	return isNeverDeleted || (!deletion.MayHoldData(ref) && !keepsRunning)
+}
+
+// planSecretUpdate adds the update of a Secret to the plan, if it replaces values that others may have written.
+func (h *hook) planSecretUpdate(ctx context.Context, run *plan.Plan, o *plan.Object) error {
+	live := &unstructured.Unstructured{Object: o.Live}
+	isOfOthers := func(e metav1.ManagedFieldsEntry) bool { return e.Manager != h.Policy.FieldManager }
+	if !slices.ContainsFunc(live.GetManagedFields(), isOfOthers) || len(plan.ListReplacedKeys(o.Live, object.FoldStringData(o.Request.Send))) == 0 {
+		return nil
+	}
+	p, err := h.planWrite(ctx, o.Desired, map[object.Ref]*unstructured.Unstructured{o.Ref: live})
+	if err != nil {
+		return fmt.Errorf("check the hook %s of release %s: %w", o.Ref, h.release, err)
+	}
+	run.HookUpdates = append(run.HookUpdates, p.Objects...)
+	return nil
 }
 
 // announceEarlierRun is for a Job or a Pod that the delete policy keeps.

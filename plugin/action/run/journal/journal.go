@@ -195,6 +195,7 @@ func (j *Journal) beginRevision(ctx context.Context, manifest string, it *Intent
 	last, hasRevisions := past.History().Last()
 	staysOff := last.Settings.KeepsNoSecrets && !it.ResetsSecretHistory
 	it.Revision.Settings.KeepsNoSecrets = j.run.DropsSecrets || staysOff || it.HasProvider
+	it.Revision.Settings.Overwritten = j.run.listOverwrittenHashes(manifest)
 	past.Begin(it.Revision, j.run.planEntries(manifest, rec, hasRevisions))
 	return past, nil
 }

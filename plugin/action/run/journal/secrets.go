@@ -9,9 +9,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // keepSecrets copies the secret values that the run is going to overwrite or delete. A failure doesn't stop the run.
@@ -24,7 +27,7 @@ func (j *Journal) keepSecrets(ctx context.Context, intents map[string]*Intent) {
 		}
 	}
 	failed := cluster.TryEach(names, func(_ int, name string) error {
-		return j.run.Keepers[name].Keep(ctx, j.histories[name].History(), j.run.listReplacements(ctx, name))
+		return j.run.Keepers[name].Keep(ctx, j.histories[name].History(), j.run.listReplacements(ctx, name), j.run.listOverwritten(name))
 	})
 	for i, name := range names {
 		if failed[i] != nil && ctx.Err() == nil {
@@ -32,7 +35,52 @@ func (j *Journal) keepSecrets(ctx context.Context, intents map[string]*Intent) {
 				"manifest %s: a rollback can't restore the secret values that this run replaces: %v",
 				name, failed[i]).In(name))
 		}
+		if failed[i] == nil {
+			j.remarks.Add(j.run.locateOverwritten(name)...)
+		}
 	}
+}
+
+// hashLoss returns the value that a plan overwrites. It is empty without the key for hashes.
+func (r Run) hashLoss(loss plan.SecretLoss) mask.Originals {
+	secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "data": map[string]any{loss.Key: loss.Value}}
+	return r.Hasher.FindOriginals(secret, nil, nil)
+}
+
+func (r Run) listLosses(manifest string) []plan.SecretLoss {
+	return slice.Filter(r.Plan.ListSecretLosses(), func(loss plan.SecretLoss) bool { return loss.Secret.Manifest == manifest })
+}
+
+// listOverwritten returns the secret values of others that the run overwrites, by namespace.
+func (r Run) listOverwritten(manifest string) map[string]mask.Originals {
+	all := map[string]mask.Originals{}
+	for _, loss := range r.listLosses(manifest) {
+		values := r.hashLoss(loss)
+		maps.Copy(values, all[loss.Secret.Ref.Namespace])
+		all[loss.Secret.Ref.Namespace] = values
+	}
+	return all
+}
+
+// listOverwrittenHashes returns history.Settings.Overwritten.
+func (r Run) listOverwrittenHashes(manifest string) map[string][]string {
+	hashes := map[string][]string{}
+	for namespace, values := range r.listOverwritten(manifest) {
+		hashes[namespace] = slices.Sorted(maps.Keys(values))
+	}
+	return hashes
+}
+
+// locateOverwritten says where the copies are. No revision has these values, so no rollback restores them.
+func (r Run) locateOverwritten(manifest string) (notes plan.Findings) {
+	name := state.SecretHistoryName(r.Records[manifest].Address().Name())
+	for _, loss := range r.listLosses(manifest) {
+		for hash := range r.hashLoss(loss) {
+			notes.Add(plan.Note(plan.TypeSecret, "Secret %s/%s keeps the overwritten %s of Secret %s for one more release, under the key %s",
+				loss.Secret.Ref.Namespace, name, loss.Key, loss.Secret.Ref.Name, hash).In(manifest))
+		}
+	}
+	return notes
 }
 
 // trimSecrets removes the copies that no rollback needs after a run. It then stores those that had to give way.

@@ -19,7 +19,7 @@ func WarnAboutHandEdits(p *plan.Plan) plan.Findings {
 	var refs []object.Ref
 	managers := sets.New[string]()
 	for _, o := range p.Objects {
-		edits := slice.Filter(o.ListAllDifferences(), func(d plan.Difference) bool { return d.IsByHand })
+		edits := slice.Filter(o.ListAllDifferences(), func(d plan.Difference) bool { return d.IsByHand && !d.LosesSecret })
 		ref, isOverwritten := findEdited(o)
 		if len(edits) == 0 || !isOverwritten || o.Strategy.Authoritative {
 			continue
@@ -60,4 +60,24 @@ func describeHandEdits(refs []object.Ref, managers []string) string {
 		return text
 	}
 	return text + ". If " + wording.List(managers, maxNames) + " is a script, remove that name with the rule byHandManagers"
+}
+
+// WarnAboutSecretLosses returns a warning for each Secret in which a plan overwrites values that others have written.
+func WarnAboutSecretLosses(p *plan.Plan) (warnings plan.Findings) {
+	var secrets []*plan.Object
+	keys := map[*plan.Object][]string{}
+	for _, loss := range p.ListSecretLosses() {
+		if keys[loss.Secret] == nil {
+			secrets = append(secrets, loss.Secret)
+		}
+		keys[loss.Secret] = append(keys[loss.Secret], loss.Key)
+	}
+	for _, o := range secrets {
+		warning := plan.Warning(failon.Drift,
+			"the run overwrites %s in %s, which others have written and may exist nowhere else. To keep a live value, remove its key from your files",
+			wording.List(keys[o], maxNames), o.Ref.Brief())
+		warning.Sources = []*plan.Object{o}
+		warnings.Add(warning.In(o.Manifest).About(o.Ref))
+	}
+	return warnings
 }

@@ -23,7 +23,7 @@ const maxNames = 5
 // recorded is the last-applied object.
 func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
 	ref := e.Key.Ref()
-	body := r.fillPasswords(e, r.reveal(e, live.Body), live.Body)
+	body := r.fillPasswords(e, r.reveal(e, live.Body, r.listPlaceholders(recorded)), live.Body)
 	body = r.fillDocuments(e, body, live.Body)
 	current := currentValues{outlines: e.Outlines}
 	filled, _ := current.fill(nil, body, recorded, live.Body).(map[string]any)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -14,6 +15,23 @@ import (
 func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]any {
 	hasher := r.newKeyHasher()
 	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
+}
+
+// listPlaceholders returns a Secret with the keys that the last apply has left empty, or nil. The planner keeps the values
+// that others have put there.
+func (r *Restoration) listPlaceholders(recorded map[string]any) map[string]any {
+	if !object.IsSecret(recorded) {
+		return nil
+	}
+	data := map[string]any{}
+	for _, field := range []string{"data", "stringData"} {
+		for key, hash := range fields.MapAt(recorded, field) {
+			if r.newKeyHasher().IsEmpty(hash) {
+				data[key] = ""
+			}
+		}
+	}
+	return map[string]any{"apiVersion": "v1", "kind": "Secret", "data": data}
 }
 
 // revealEarlier replaces further hashes in the body of an entry by the values of findEarlier.

@@ -128,9 +128,12 @@ func revealHashes(body map[string]any, f Found, h mask.Hasher) map[string]any {
 	for _, field := range []string{"data", "stringData"} {
 		values, _ := out[field].(map[string]any)
 		for k, v := range values {
-			if hashed[k] == v && v != nil {
+			switch {
+			case hashed[k] == v && v != nil:
 				data[k] = have[k]
-			} else {
+			case h.IsEmpty(v):
+				data[k] = ""
+			default:
 				data[k] = base64.StdEncoding.EncodeToString([]byte("another value"))
 			}
 		}

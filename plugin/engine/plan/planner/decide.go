@@ -55,6 +55,7 @@ func decide(c *comparison) decision {
 		}
 		shown := c.newDifference(j)
 		shown.IsByHand = c.overwritesHandEdit(j)
+		shown.LosesSecret = c.overwritesSecretValue(j)
 		out.shown = append(out.shown, shown)
 		out.force = out.force ||
 			j.overrules ||

@@ -34,6 +34,8 @@ type Policy struct {
 	// KeepsHeadless leaves clusterIP: None in a Service whose files have dropped it, as Helm and Deckhouse do.
 	// Otherwise the Service must be replaced to get an address.
 	KeepsHeadless bool
+	// GuardsSecretValues keeps or reports the values that others have written into a Secret, see secret_values.go.
+	GuardsSecretValues bool
 	// HasNoFlags is set if the user can't repeat the run with another flag.
 	HasNoFlags bool
 	// Replaceable has further objects of any kind that are replaced if the server refuses their update.
@@ -149,11 +151,12 @@ type Unpruned struct {
 // ManifestPolicy is the policy of diff, apply and state sync (docs/reference/diff.md).
 func ManifestPolicy() Policy {
 	return Policy{
-		FieldManager: plan.DefaultFieldManager,
-		Adopted:      takeover.IsEarlierTool,
-		FindAdded:    true,
-		Policy:       deletion.Policy{KeepUsed: true},
-		Excluded:     []fieldpath.Path{fieldpath.MakePathOrDie("status")},
+		FieldManager:       plan.DefaultFieldManager,
+		Adopted:            takeover.IsEarlierTool,
+		FindAdded:          true,
+		GuardsSecretValues: true,
+		Policy:             deletion.Policy{KeepUsed: true},
+		Excluded:           []fieldpath.Path{fieldpath.MakePathOrDie("status")},
 	}
 }
 

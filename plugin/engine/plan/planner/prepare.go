@@ -24,6 +24,7 @@ func prepareSteps() []step {
 		leaveReplicas,      // an autoscaler decides spec.replicas
 		leaveExpandedSize,  // a claim can't shrink
 		keepInjected,       // platforms add items to lists, and replace placeholders
+		leaveFilledKeys,    // others fill in the empty keys of a Secret (secret_values.go)
 		keepAddedKeys,      // controllers add keys to a selector
 		acceptRespelled,    // controllers write 1h back as 1h0m0s
 		acceptArgoDefaults, // Argo CD removes defaults from an Application
@@ -53,6 +54,7 @@ func startComparison(ctx context.Context, s *subject) error {
 	}
 	policy := s.planner.Policy
 	policy.ForceConflicts = policy.ForceConflicts || s.Strategy.Authoritative
+	policy.GuardsSecretValues = policy.GuardsSecretValues && !s.Strategy.Authoritative
 	isOfOwnRelease := s.isOfOwnRelease()
 	s.comparison = &comparison{
 		policy: policy,
