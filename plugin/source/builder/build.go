@@ -70,7 +70,8 @@ func (c content) isEmpty() bool {
 	for _, r := range c.releases {
 		others += len(r.Hooks) + len(r.InstallOnly)
 	}
-	return len(c.Objects) == 0 && len(c.rules.Rules()) == 0 && c.text == "" && others == 0
+	hasRules := len(c.rules.Rules())+len(c.rules.ByHandManagers) > 0
+	return len(c.Objects) == 0 && !hasRules && c.text == "" && others == 0
 }
 
 // Build builds one manifest. It needs no cluster. Objects keep the namespaces that are
