@@ -32,10 +32,10 @@ func answerWithVariables(t *testing.T, line string, variables map[string]string)
 
 func TestForeignLinesAreTranslated(t *testing.T) {
 	for line, want := range map[string]string{
-		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod --prune",
-		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod --prune",
-		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run --prune",
-		"apply web ./chart":                                  "apply web --chart ./chart --prune",
+		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod",
+		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod",
+		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run",
+		"apply web ./chart":                                  "apply web --chart ./chart",
 		"template web ./chart --include-crds -s a.yaml":      "build web --chart ./chart",
 		"uninstall web --kube-context=prod":                  "destroy web --context prod",
 		"rollback web 3 --kube-context prod --wait-for-jobs": "rollback web 3 --context prod --prune",

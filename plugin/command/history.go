@@ -155,7 +155,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	histories, failed := set.ReadHistories(ctx)
 	for _, h := range histories {
 		for _, r := range slices.Backward(h.Revisions) {
-			list = append(list, record.NewRevision(h.Manifest, r.HideValues(env.Masker(o.view.ShowSecrets))))
+			list = append(list, record.NewRevision(h.Manifest, r.HideValues(env.Masker(false))))
 		}
 	}
 	err := errors.Join(append(failed, set.CheckNamed(ctx)...)...)
@@ -187,7 +187,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 		return err
 	}
 	r.IsPast = true
-	revision = revision.HideValues(env.Masker(o.view.ShowSecrets))
+	revision = revision.HideValues(env.Masker(false))
 	for _, flag := range revision.Overrides {
 		r.Overrides = append(r.Overrides, report.Override{Flag: flag.Flag, Key: flag.Key, Image: flag.Image, Value: flag.Value})
 	}

@@ -161,6 +161,8 @@ func measureOddPercent(text string) int {
 func isOddPair(first, second byte) bool {
 	const lowerBit = 'a' - 'A'
 	switch {
+	case first == second:
+		return false
 	case !isLetter(first) || !isLetter(second):
 		return isLetter(first) != isLetter(second)
 	case first&lowerBit != 0 && second&lowerBit == 0:

@@ -14,6 +14,7 @@ func TestSchemaMarksSecretPaths(t *testing.T) {
 	for schema, want := range map[string][]object.Path{
 		"{properties: {a: {type: string}, self: {$ref: '#'}}}":                               nil,
 		"{properties: {a: {format: password}, b: {items: {writeOnly: true}}}}":               {{"a"}, {"b", "*"}},
+		"{properties: {a: {x-deckhouse-ui-secure-field: true}}}":                             {{"a"}},
 		"{oneOf: [{additionalProperties: {x-secret: true}}]}":                                {{"*"}},
 		"{properties: {a: {$ref: '#/definitions/p'}}, definitions: {p: {format: password}}}": {{"a"}},
 		"{properties: {a: {$ref: '#/definitions/missing'}}}":                                 {{"a"}},

@@ -77,7 +77,7 @@ func TestRefusedCountsOtherDifferences(t *testing.T) {
 }
 
 func TestBlockedSuggestsFixForEachKind(t *testing.T) {
-	versions := map[string]string{"StatefulSet": "apps/v1", "CustomResourceDefinition": "apiextensions.k8s.io/v1"}
+	versions := map[string]string{"Job": "batch/v1", "StatefulSet": "apps/v1", "CustomResourceDefinition": "apiextensions.k8s.io/v1"}
 	block := func(kind string) string {
 		return printedBlock(t, report.Object{
 			APIVersion: cmp.Or(versions[kind], "v1"), Kind: kind, Name: "x", Op: plan.OpBlocked, Reason: "field is immutable",
@@ -86,8 +86,8 @@ func TestBlockedSuggestsFixForEachKind(t *testing.T) {
 			}},
 		})
 	}
-	for _, kind := range []string{"Job", "Service", "Pod", "RoleBinding"} {
-		require.Contains(t, block(kind), "--recreate", kind)
+	for kind, fix := range map[string]string{"Service": "--recreate", "RoleBinding": "--recreate", "Job": plan.RecreateAnnotation, "Pod": plan.RecreateAnnotation} {
+		require.Contains(t, block(kind), fix, kind)
 	}
 	for _, kind := range []string{
 		"PersistentVolumeClaim", "PersistentVolume", "StatefulSet", "Namespace", "CustomResourceDefinition",

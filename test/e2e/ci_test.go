@@ -41,7 +41,7 @@ spec:
 	const login = "---\napiVersion: v1\nkind: Secret\nmetadata: {name: login}\nstringData: {password: kKq7vexlorcNt}\n"
 	b.file(t, "objects.yaml", first+login)
 	b.inHome(t, "kubectl tazuna apply --yes")
-	b.kubectl(t, "patch", "configmap/settings", "--type=merge", "-p", `{"data":{"mode":"odd"}}`)
+	b.kubectl(t, "patch", "configmap/settings", "--field-manager=tuner", "--type=merge", "-p", `{"data":{"mode":"odd"}}`)
 
 	for _, block := range blocks {
 		if _, err := exec.LookPath("jq"); err != nil && strings.Contains(block[1], " jq ") {

@@ -18,6 +18,7 @@ import (
 
 // TestMaskingOfSources lets a chart put random secrets of every source into random places, in random
 // encodings. Passwords from a plain file and a plain variable go where the password rule finds them.
+// The secrets of a values file and the chart's kept password count as sources, and tokens have only their look.
 // Another user then shifts the lists and adds fields, and the files change. It searches
 // every view, saved plan, record and error, as an administrator and as a user who can't read the
 // Secrets of records. TAZUNA_TEST_SEED changes the choices.
@@ -89,8 +90,28 @@ func (w *planting) run(t *testing.T) {
 	w.kept(t)
 	require.Zero(t, w.exec(t, nil, "destroy", "--yes", "--summary=false", "--manifest", w.manifest).code)
 	require.False(t, w.checkCopies(t), "destroy has left the earlier values")
+	w.lookAtTokens(t)
 	w.files(t)
 	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
+}
+
+// lookAtTokens rotates random tokens in places without a secret name. Records may have them, so it only checks the output.
+func (w *planting) lookAtTokens(t *testing.T) {
+	t.Helper()
+	for range 2 {
+		data := m{}
+		for i, form := range []string{"%s", "https://chat.example/hooks/%s", "CREATE USER a IDENTIFIED BY '%s';\nCOMMIT;\n", "mysql -p%s shop"} {
+			data[fmt.Sprint("key", i)] = fmt.Sprintf(form, w.keep(w.word(32)))
+		}
+		file := w.file(t, "tokens.json", encode(m{"apiVersion": "v1", "kind": "ConfigMap", "metadata": m{"name": "tokens"}, "data": data}))
+		for _, view := range []string{"--view=changes", "--view=text", "--view=fields", "--explain", "-o=json", "-o=markdown", "-o=html"} {
+			assert.Contains(t, w.exec(t, nil, "diff", w.manifest, "-f", file, view).stdout, "tokens")
+		}
+		require.Zero(t, w.exec(t, nil, "apply", w.manifest, "-f", file, "--yes").code)
+	}
+	for _, command := range [][]string{{"history", w.manifest, "--revision=2"}, {"state", "show", w.manifest, "configmap/tokens"}, {"destroy", w.manifest, "--yes"}} {
+		require.Zero(t, w.exec(t, nil, command...).code, command)
+	}
 }
 
 // withInput adds the flags for a build.
@@ -151,7 +172,15 @@ func (w *planting) writeSecrets(t *testing.T) {
 		"apiVersion": "v1", "kind": "Secret", "metadata": m{"name": "foreign"}, "stringData": m{"word": w.password(), "user": "admin"},
 	})))
 	w.encrypt(t)
-	w.file(t, "plain.json", encode(m{"plain": w.keep("X7" + w.word(15)), "copied": w.keep("X7" + w.word(15))}))
+	w.file(t, "plain.json", encode(m{
+		"plain": w.keep("X7" + w.word(15)), "copied": w.keep("X7" + w.word(15)),
+		"auth": m{"admin": w.keep("X7" + w.word(15))}, "db": m{"password": w.password()},
+	}))
+	w.kubectl(t, "apply", "--server-side", "--force-conflicts", "-f", w.file(t, "kept.json", encode(m{
+		"apiVersion": "v1", "kind": "Secret", "stringData": m{"word": w.keep(strings.ToLower(w.word(16)))},
+		"metadata": m{"name": "kept", "annotations": m{"meta.helm.sh/release-name": "app", "meta.helm.sh/release-namespace": w.namespace}},
+	})))
+	w.sources = append(w.sources, ".Values.auth.admin", ".Values.db.password", "$kept")
 	w.more = append(w.more, "UNNAMED="+w.keep("X7"+w.word(15)))
 	w.sources = append(w.sources, ".Values.STRIPE_KEY", ".Values.variable", ".Values.dbpass", ".Values.secrets.literal", ".Values.secrets.file", ".Values.secrets.json")
 	w.flags = []string{
@@ -238,7 +267,7 @@ func (w *planting) podTemplate(name string) m {
 
 func (w *planting) writeChart(t *testing.T) {
 	t.Helper()
-	text := ""
+	text := `{{ $kept := randAlpha 16 }}{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "kept"}, "stringData": {"word": {{ quote $kept }} } }` + "\n"
 	secret := m{"apiVersion": "v1", "kind": "Secret", "metadata": m{"name": "own"}, "stringData": m{"word": w.expression(".Values.copied")}}
 	for _, o := range append([]m{secret}, w.objects...) {
 		text += "---\n" + encode(o) + "\n"

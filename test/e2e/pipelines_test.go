@@ -77,7 +77,7 @@ func TestPipelinesRunARefusedReleaseAgain(t *testing.T) {
 			require.Zero(t, b.inHome(t, laterSteps+riskyRelease))
 			log, code = b.runRelease(t, file, "2", "")
 			require.Equal(t, 3, code, log)
-			log, code = b.runRelease(t, file, "2", strings.Replace(allExtraFlags, "-drift,", "", 1))
+			log, code = b.runRelease(t, file, "2", strings.NewReplacer("-drift,", "", " --force-conflicts", "").Replace(allExtraFlags))
 			require.Equal(t, 3, code, log)
 			assert.Contains(t, log, "--fail-on=-drift")
 

@@ -114,7 +114,8 @@ func (compared *objectPlan) planHookDeletions(ctx context.Context, hooked []rele
 	newGate := sync.OnceValue(func() deletion.Gate {
 		return compared.result.Planner.NewGate(compared.result.Pods, compared.set.manifests)
 	})
+	policy := apply.Policy{FieldManager: compared.result.Planner.FieldManager}
 	return releases.VisitHooks(hooked, func(manifest, release string, h helm.Hook) error {
-		return compared.set.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), compared.Plan, release, h)
+		return compared.set.newHookRunner(manifest, policy).PlanDeletion(ctx, newGate(), compared.Plan, release, h)
 	})
 }

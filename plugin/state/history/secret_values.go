@@ -80,7 +80,7 @@ func (h *History) listRestorableRevisions() (found []Revision) {
 	isLeft := map[int]bool{}
 	hasStart := false
 	for _, r := range slices.Backward(h.Revisions) {
-		if hasStart && h.countDistinct(found) >= minSecretRevisions {
+		if hasStart && h.countDistinct(found) >= minSecretRevisions && !h.hasSameObjects(r, found[len(found)-1]) {
 			break
 		}
 		hasRun := h.HasRun(r)
@@ -98,15 +98,17 @@ func (h *History) listRestorableRevisions() (found []Revision) {
 }
 
 // countDistinct counts revisions with the same objects as one.
-func (h *History) countDistinct(revisions []Revision) int {
-	var distinct []map[contentID]bool
-	for _, r := range revisions {
-		contents := collectIDs(h.versions.at(runEnd(r.Number)))
-		if !slices.ContainsFunc(distinct, func(other map[contentID]bool) bool { return maps.Equal(other, contents) }) {
-			distinct = append(distinct, contents)
+func (h *History) countDistinct(revisions []Revision) (count int) {
+	for i, r := range revisions {
+		if !slices.ContainsFunc(revisions[:i], func(other Revision) bool { return h.hasSameObjects(r, other) }) {
+			count++
 		}
 	}
-	return len(distinct)
+	return count
+}
+
+func (h *History) hasSameObjects(a, b Revision) bool {
+	return maps.Equal(collectIDs(h.versions.at(runEnd(a.Number))), collectIDs(h.versions.at(runEnd(b.Number))))
 }
 
 // ListCurrentHashes returns the hashes that the selected objects have after the newest revision.

@@ -1,9 +1,11 @@
 package history
 
 import (
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestSecretValuesReachBackToTheLastCompleteSuccess(t *testing.T) {
@@ -29,6 +31,7 @@ func TestSecretValuesReachBackToTheLastCompleteSuccess(t *testing.T) {
 		for i, r := range c.revisions {
 			r.Number = i + 1
 			h.Revisions = append(h.Revisions, r)
+			h.versions = h.versions.set(runEnd(r.Number), []version{{contentID: contentID{Key: "a", Hash: strconv.Itoa(i)}}})
 		}
 		var kept []int
 		for _, r := range h.listRestorableRevisions() {
@@ -36,4 +39,22 @@ func TestSecretValuesReachBackToTheLastCompleteSuccess(t *testing.T) {
 		}
 		assert.Equal(t, c.kept, kept, name)
 	}
+}
+
+func TestRevisionsWithTheSameObjectsCountAsOne(t *testing.T) {
+	w := newTestbed(t)
+	w.apply(Done, configMap("a", map[string]any{"size": "1"}))
+	w.apply(Done, configMap("a", map[string]any{"size": "2"}))
+	overwriting := Revision{Result: Done, Counts: Counts{Updated: 1}, Settings: Settings{Overwritten: map[string][]string{"shop": {"0f3a"}}}}
+	for _, r := range []Revision{overwriting, {Result: Done, Counts: Counts{Updated: 1}}} {
+		_, err := w.run(r, configMap("a", map[string]any{"size": "2"}))
+		require.NoError(t, err)
+	}
+	assert.Len(t, w.read().listRestorableRevisions(), 4)
+
+	w.apply(Done, configMap("a", map[string]any{"size": "3"}))
+	assert.Equal(t, overwriting.Settings.Overwritten, w.read().ListOverwritten(), "the run after it has changed no object")
+	w.apply(Done, configMap("a", map[string]any{"size": "4"}))
+	assert.Len(t, w.read().listRestorableRevisions(), 2)
+	assert.Empty(t, w.read().ListOverwritten())
 }

@@ -1,5 +1,4 @@
-# The objects in others.yaml need all of these, except the first two.
-# The Secrets are pull secrets, since any others would stay with the PVC.
+# The first two objects are deleted. The last Secret stays with the PVC, which pull secrets don't. The objects in others.yaml need the rest.
 {apiVersion: v1, kind: ConfigMap, metadata: {name: unused}}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: unused}, type: kubernetes.io/dockercfg, stringData: {.dockercfg: "{}"}}
@@ -14,3 +13,5 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: of-cronjob}
 spec: {accessModes: [ReadWriteOnce], storageClassName: standin, resources: {requests: {storage: 1Gi}}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: of-volume}, stringData: {password: a}}
