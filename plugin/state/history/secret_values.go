@@ -108,7 +108,23 @@ func (h *History) countDistinct(revisions []Revision) (count int) {
 }
 
 func (h *History) hasSameObjects(a, b Revision) bool {
-	return maps.Equal(collectIDs(h.versions.at(runEnd(a.Number))), collectIDs(h.versions.at(runEnd(b.Number))))
+	return maps.Equal(h.listContents(a), h.listContents(b))
+}
+
+// listContents returns the contents after a revision. If HidePasswords was interrupted, the next revision comes from a record
+// that still has plain passwords. Its contents count as those with hashes.
+func (h *History) listContents(r Revision) map[contentID]bool {
+	versions := h.versions.at(runEnd(r.Number))
+	if r.Imported != FromRecord {
+		return collectIDs(versions)
+	}
+	hasher := h.NewPasswordHasher()
+	for i, v := range versions {
+		if hidden, values := h.bodies[v.contentID].HidePasswords(hasher); len(values) > 0 {
+			versions[i].contentID = identify(hidden)
+		}
+	}
+	return collectIDs(versions)
 }
 
 // ListCurrentHashes returns the hashes that the selected objects have after the newest revision.
