@@ -11,9 +11,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
@@ -45,7 +47,7 @@ func (h *hook) planWrite(
 	policy.ForceConflicts = true
 	policy.Strategies = readStrategy
 	if h.holdsSettings() && h.mayDelete(helm.BeforeCreation) { // the update must also remove the keys that Helm has applied
-		policy.AdoptApplied = true
+		policy.Adopted = func(a compare.Author) bool { return takeover.IsEarlierTool(a) || a.IsHelmApply() }
 		policy.Replaceable = sets.New(h.ref())
 	}
 	planned, err := planner.Planner{
