@@ -31,7 +31,7 @@ spec:
 func TestAHookThatReplacesAPasswordGetsAWarning(t *testing.T) {
 	w := newTestbed(t)
 	upgrade := func(value, ofHook string) string {
-		r := w.request(strings.Replace(password, "generated", value, 1) + newClaim("files", "") + server)
+		r := w.request(strings.Replace(password, "generated", value, 1) + newClaim("files", "") + server + "  strategy: {type: Recreate}\n")
 		r.HookValues = fmt.Appendf(nil, `[{"hook": "password", "step": {"op": "add", "path": "/internal/password", "value": %q}}]`, ofHook)
 		out, err := w.service.Upgrade(t.Context(), r)
 		require.NoError(t, err)

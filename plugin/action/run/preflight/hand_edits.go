@@ -59,7 +59,7 @@ func describeHandEdits(refs []object.Ref, managers []string) string {
 	if len(managers) == 0 {
 		return text
 	}
-	return text + ". If " + wording.List(managers, maxNames) + " is a script, remove that name with the rule byHandManagers"
+	return text + ". If a script writes as " + wording.List(managers, maxNames) + ", remove its name with the rule byHandManagers"
 }
 
 // WarnAboutSecretLosses returns a warning for each Secret in which a plan overwrites values that others have written.
