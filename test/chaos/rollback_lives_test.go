@@ -85,7 +85,10 @@ func (m *life) undo(bad release) {
 	hasNewJob := readImage(m.listLive(m.t, "batch", "jobs")[0]) != fmt.Sprint("migrate:", bad.migration) && bad.migration != m.good.migration
 	end := m.deploy(bad, "--atomic")
 	require.Equal(m.t, 1, end.code, end.text)
-	require.Contains(m.t, end.text, "the other changes of the run were rolled back", "a hook has run")
+	require.Contains(m.t, end.text, "changes of the run were rolled back")
+	if hasNewJob || bad.host != m.good.host {
+		require.Contains(m.t, end.text, "the other changes of the run were rolled back", "a Job or a hook has written")
+	}
 	if hasNewJob {
 		job = m.readUID("batch", "jobs")
 		require.Equal(m.t, fmt.Sprint("migrate:", bad.migration), readImage(m.listLive(m.t, "batch", "jobs")[0]), end.text)
@@ -107,8 +110,8 @@ func (m *life) rollBack(bad release) {
 	for range maxAdvisedSteps {
 		end = m.prepare(m.t, append(args, "--yes", "--timeout", "60s")...).run(m.t)
 		m.t.Logf("%s: exit code %d", args, end.code)
-		if slices.Contains(args, "--restore-secrets") {
-			want.password = ""
+		if end.code == 0 && slices.Contains(args, "--restore-secrets") {
+			want.password = m.good.formatPassword()
 		}
 		m.requireKept(want, end)
 		if end.code == 0 {
@@ -152,8 +155,9 @@ func (m *life) deploy(r release, flags ...string) outcome {
 	return run.run(m.t)
 }
 
+// mustDeploy overwrites the edit by hand that a rollback has left.
 func (m *life) mustDeploy(r release) {
-	end := m.deploy(r)
+	end := m.deploy(r, "--fail-on=-drift")
 	require.Equal(m.t, 0, end.code, end.text)
 }
 

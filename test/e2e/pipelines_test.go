@@ -79,7 +79,7 @@ func TestPipelinesRunARefusedReleaseAgain(t *testing.T) {
 			require.Equal(t, 3, code, log)
 			log, code = b.runRelease(t, file, "2", strings.NewReplacer("-drift,", "", " --force-conflicts", "").Replace(allExtraFlags))
 			require.Equal(t, 3, code, log)
-			assert.Contains(t, log, "--fail-on=-drift")
+			assert.Contains(t, log, "add --force-conflicts")
 
 			log, code = b.runRelease(t, file, "2", allExtraFlags)
 			require.Zero(t, code, log)
