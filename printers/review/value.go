@@ -28,10 +28,6 @@ const (
 	hiddenValue   = printers.HiddenValue
 )
 
-// token is a word, a number or a version, or any other character. The limit keeps a change in a
-// long encoded text near the start of its token.
-var token = regexp.MustCompile(`(?s)[\pL\pN_.+-]{1,64}|.`)
-
 var (
 	base64Pattern  = regexp.MustCompile(`^[A-Za-z0-9+/]+=*$`)
 	literalPattern = regexp.MustCompile(`^(true|false|null|-?[0-9]+(\.[0-9]+)?(e[-+]?[0-9]+)?)$`)
@@ -253,8 +249,8 @@ func changedTag(before, after string) styled {
 // changedWord shows two texts that differ only at the end of one word, such as the tag of an
 // image. It returns nil for other texts.
 func changedWord(before, after string) styled {
-	a := token.FindAllString(before, -1)
-	b := token.FindAllString(after, -1)
+	a := splitTokens(before)
+	b := splitTokens(after)
 	edits := linediff.Compare(a, b)
 	if len(edits) != 1 {
 		return nil

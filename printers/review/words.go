@@ -18,6 +18,8 @@ const (
 	minCommonBytes = 12
 	// maxLocatedEdits limits the searches in a long line.
 	maxLocatedEdits = 20
+	// maxTokenRunes keeps a change in a long encoded text near the start of its token.
+	maxTokenRunes = 64
 )
 
 // stretch is the part in which two texts differ, in whole words, with the text around it.
@@ -36,6 +38,28 @@ func isWordRune(r rune) bool {
 }
 
 func isSeparator(r rune) bool { return !isWordRune(r) }
+
+// splitTokens splits a line into words, numbers and versions, and into its other characters.
+func splitTokens(line string) (tokens []string) {
+	start := 0
+	wordRunes := 0 // of the token that begins at start
+	for i, r := range line {
+		isInWord := isWordRune(r) && r != utf8.RuneError
+		continuesWord := isInWord && wordRunes > 0 && wordRunes < maxTokenRunes
+		if i > 0 && !continuesWord {
+			tokens = append(tokens, line[start:i])
+			start = i
+			wordRunes = 0
+		}
+		if isInWord {
+			wordRunes++
+		}
+	}
+	if line != "" {
+		tokens = append(tokens, line[start:])
+	}
+	return tokens
+}
 
 // findCommonHead and findCommonTail may split a character. Their callers trim it with the rest of its word.
 func findCommonHead(texts []string) string {
@@ -111,8 +135,8 @@ func identifyLineChange(before, after string) string {
 		key = key[:i]
 	}
 	parts := []string{strings.TrimSpace(key)}
-	a := token.FindAllString(before, -1)
-	b := token.FindAllString(after, -1)
+	a := splitTokens(before)
+	b := splitTokens(after)
 	for _, e := range linediff.Compare(a, b) {
 		parts = append(parts, strings.Join(a[e.A0:e.A1], ""), strings.Join(b[e.B0:e.B1], ""))
 	}
@@ -122,8 +146,8 @@ func identifyLineChange(before, after string) string {
 // changedTokens highlights the tokens in which two lines differ. If a line is longer than columns,
 // the text between the changes is shortened.
 func changedTokens(before, after string, columns int) (removed, added styled) {
-	a := token.FindAllString(before, -1)
-	b := token.FindAllString(after, -1)
+	a := splitTokens(before)
+	b := splitTokens(after)
 	long := max(utf8.RuneCountInString(before), utf8.RuneCountInString(after)) > columns
 	at := 0
 	same := 0

@@ -1,26 +1,35 @@
 package wording
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 const (
+	minHashDigits   = 32 // as in MD5
 	shortHashDigits = 12
 	digestPrefix    = "@sha256:"
 )
 
-// hashCandidate matches whole words, so that no hash is found inside a longer one. MD5 has 32 digits.
-var hashCandidate = regexp.MustCompile(`(?:` + digestPrefix + `)?[0-9A-Za-z]{32,}`)
+// hashCandidate matches whole words, so that no hash is found inside a longer one.
+var hashCandidate = regexp.MustCompile(fmt.Sprintf(`(?:%s)?[0-9A-Za-z]{%d,}`, digestPrefix, minHashDigits))
+
+func endsHash(r rune) bool {
+	return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r)
+}
 
 // ShortenHashes cuts each long hash in the texts to 12 digits, or to as many as tell them all apart.
 // The digest of an image also loses its "sha256:".
 func ShortenHashes(texts ...string) []string {
 	var hashes []string
 	for _, text := range texts {
-		for _, word := range hashCandidate.FindAllString(text, -1) {
-			hashes = append(hashes, readHash(word))
+		for word := range strings.FieldsFuncSeq(text, endsHash) { // much faster than hashCandidate
+			if len(word) >= minHashDigits && readHash(word) != "" {
+				hashes = append(hashes, word)
+			}
 		}
 	}
 	if hashes == nil {
