@@ -24,10 +24,10 @@ jobs:
           - sh test/node/kind.sh
           - make bench-all BENCHFLAGS=-requests-only
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.x
           cache-dependency-path: "**/go.sum"

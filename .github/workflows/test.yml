@@ -22,17 +22,17 @@ jobs:
       matrix:
         target: [lint, test, bench-requests, test-rest, test-promises, test-stress, test-race]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.x
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/kubectl-tazuna
           key: tools-${{ matrix.target }}-${{ hashFiles('Makefile', 'test/tools/*', 'test/controlplane/**', 'test/helm/**') }}
@@ -55,10 +55,10 @@ jobs:
     steps:
       # Golden files must keep their line ends.
       - run: git config --global core.autocrlf false
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.x
       - if: runner.os == 'Windows'

@@ -55,7 +55,7 @@ jobs:
       contents: read
       pull-requests: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -90,7 +90,7 @@ jobs:
     runs-on: ubuntu-latest
     environment: preview
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the check older-commit needs the history
           persist-credentials: false
@@ -125,7 +125,7 @@ jobs:
       contents: read
       pull-requests: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - *install
@@ -151,7 +151,7 @@ jobs:
     environment: staging
     concurrency: staging
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -175,7 +175,7 @@ jobs:
     runs-on: ubuntu-latest
     environment: prod-plan
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -189,7 +189,7 @@ jobs:
           printf '\nRun ID: %s\n' "$GITHUB_RUN_ID" >>"$GITHUB_STEP_SUMMARY"
         env:
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: plan
           path: plan.json
@@ -201,11 +201,11 @@ jobs:
     runs-on: ubuntu-latest
     environment: prod
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: plan
       - *install
@@ -237,12 +237,12 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           PLAN_RUN: ${{ inputs.plan_run }}
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           ref: ${{ steps.planned.outputs.commit }}
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: plan
           run-id: ${{ inputs.plan_run }}
@@ -256,7 +256,7 @@ jobs:
     runs-on: ubuntu-latest
     environment: prod-plan
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - *install

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/renderer/html"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer/html"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
@@ -37,7 +37,7 @@ func TestUserTextStaysTextInMarkdown(t *testing.T) {
 	var source, page bytes.Buffer
 	r := &report.Plan{Context: markup, Remarks: plan.Findings{plan.Caution(plan.TypeInput, "%s", markup)}, Objects: []report.Object{withMarkup()}}
 	require.NoError(t, Markdown(r, printertest.Options(&source)))
-	require.NoError(t, goldmark.New(goldmark.WithRendererOptions(html.WithUnsafe())).Convert(source.Bytes(), &page))
+	require.NoError(t, html.New(html.WithUnsafe()).Render(&page, source.Bytes(), parser.New().Parse(source.Bytes())))
 	assert.NotRegexp(t, `<(img|script|h1|a)\b`, page.String())
 	assert.Equal(t, 2, strings.Count(page.String(), "</details>"))
 	assert.Contains(t, page.String(), "&lt;img src=x&gt;")
