@@ -12,7 +12,7 @@ VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo 
 LDFLAGS := -s -w -X main.version=$(VERSION)
 
 GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
-GORELEASER := github.com/goreleaser/goreleaser/v2@v2.20.6
+GORELEASER := github.com/goreleaser/goreleaser/v2@v2.20.7
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 KREW := sigs.k8s.io/krew/cmd/krew@v0.4.4
 VALIDATE_KREW := sigs.k8s.io/krew/cmd/validate-krew-manifest@v0.4.4
@@ -24,8 +24,8 @@ GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 # These linters look at one package only. The others would first analyse every import of
 # test/controlplane.
 LIGHT_LINTERS := errcheck,forcetypeassert,gochecknoinits,ineffassign,intrange,misspell,nolintlint,reassign,revive,testifylint,unconvert,wastedassign
-# The packages of test/controlplane that don't import the servers of Kubernetes.
-LAUNCHER_PACKAGES := . ./cmd/launcher $$(ls -d ./internal/* | grep -v /linked)
+# The packages of test/controlplane that import neither etcd nor the servers of Kubernetes.
+LAUNCHER_PACKAGES := . $$(ls -d ./internal/* | grep -v /linked)
 # GOGC trades memory for time, also in the compilers that the linter starts.
 LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.golangci.yml"
 
@@ -150,15 +150,15 @@ lint: ## Run golangci-lint, gofumpt, go vet, deadcode and actionlint as CI does
 	cd test/controlplane && $(LINT) --enable-only=govet,$(LIGHT_LINTERS) $(LAUNCHER_PACKAGES)
 
 .PHONY: lint-servers
-lint-servers: ## Lint the packages of test/controlplane that import all of Kubernetes
+lint-servers: ## Lint the packages of test/controlplane that import etcd or all of Kubernetes
 	@sh test/tools/install.sh bin/tools $(GOLANGCI_LINT)
-	cd test/controlplane && $(LINT) --enable-only=$(LIGHT_LINTERS) ./cmd/controlplane ./internal/linked
+	cd test/controlplane && $(LINT) --enable-only=$(LIGHT_LINTERS) ./cmd/... ./internal/linked ./internal/linkedetcd
 
 .PHONY: vet-platforms
 vet-platforms: ## Run go vet for Windows and macOS, also on the tests
 	GOOS=windows go vet ./...
 	GOOS=darwin go vet ./...
-	cd test/controlplane && GOOS=darwin go vet $(LAUNCHER_PACKAGES)
+	cd test/controlplane && GOOS=darwin go vet $(LAUNCHER_PACKAGES) ./cmd/launcher
 
 .PHONY: fmt
 fmt: ## Format all Go code

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,15 +17,11 @@ import (
 // would make the last ones a third slower.
 const scriptsPerControlplane = 50
 
-// rareProgress saves CPU time, since several control planes run side by side. With the default, an idle one takes an
-// eighth of a core.
-const rareProgress = "--etcd-progress=1s"
-
 // start starts another control plane in a directory, and returns its site.
 func (s site) start(dir string, flags ...string) (site, error) {
 	var stderr strings.Builder
 	command := exec.Command(filepath.Join(s.bin, "controlplane"), "start", "--dir", dir, "--max-age", "30m", "--timeout", "5m")
-	command.Args = slices.Concat(command.Args, []string{rareProgress}, flags)
+	command.Args = append(command.Args, flags...)
 	command.Stderr = &stderr
 	out, err := command.Output()
 	if err != nil {

@@ -21,13 +21,13 @@ trap 'exit 130' HUP INT TERM
 
 . test/tools/prepare.sh
 
-# start_cluster VERSION starts a control plane that ends with the stage. Rare reports of etcd save CPU time.
+# start_cluster VERSION starts a control plane that ends with the stage.
 start_cluster() {
 	prepare "$1"
 	export PATH="$bin:$PATH" TAZUNA_TEST_BIN="$bin" TAZUNA_TEST_CONTROLPLANE="$dir/$stage"
 	trap 'controlplane stop --kill --dir "$TAZUNA_TEST_CONTROLPLANE"' EXIT
 	trap 'exit 130' HUP INT TERM
-	TAZUNA_TEST_KUBECONFIG=$(controlplane start --dir "$TAZUNA_TEST_CONTROLPLANE" --timeout 5m --etcd-progress 1s)
+	TAZUNA_TEST_KUBECONFIG=$(controlplane start --dir "$TAZUNA_TEST_CONTROLPLANE" --timeout 5m)
 	export TAZUNA_TEST_KUBECONFIG
 }
 

@@ -19,9 +19,8 @@ type Options struct {
 	// Fsync makes etcd flush to disk. It is off by default, since it dominates the time of writes
 	// and only disk benchmarks need it.
 	Fsync bool
-	// EtcdProgress is how often a ready-made etcd reports its progress. With etcd 3.4, the watch cache needs a report to
-	// prove that it is current, and a read waits at most three seconds for that.
-	EtcdProgress time.Duration
+	// InstalledEtcd makes the launcher start the program etcd, so that a test can meet an old version.
+	InstalledEtcd bool
 	// WithoutControllers leaves out the controller manager and the scheduler.
 	WithoutControllers bool
 	// Nodes is the number of stand-in nodes. A negative value means two, or zero without
@@ -36,7 +35,7 @@ type Options struct {
 // DefaultOptions returns the default options.
 func DefaultOptions() Options {
 	// A forgotten control plane uses 300 MiB. No test runs this long.
-	return Options{Nodes: autoNodes, MaxAge: 6 * time.Hour, EtcdProgress: 250 * time.Millisecond}
+	return Options{Nodes: autoNodes, MaxAge: 6 * time.Hour}
 }
 
 func (o Options) nodes() int {

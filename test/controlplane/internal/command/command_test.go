@@ -24,7 +24,7 @@ func TestRunArgsKeepAllOptions(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := cluster.Options{
-		Home: h, Fsync: true, EtcdProgress: time.Second, WithoutControllers: true, Nodes: 7, MaxAge: 90 * time.Minute,
+		Home: h, Fsync: true, InstalledEtcd: true, WithoutControllers: true, Nodes: 7, MaxAge: 90 * time.Minute,
 		APIServerFlags: []string{"v=4", "feature-gates=A=true,B=false"},
 	}
 	got := cluster.Options{Home: h}

@@ -48,7 +48,7 @@ func runForeground(ctx context.Context, servers cluster.Servers, opts cluster.Op
 
 func bindOptions(flags *pflag.FlagSet, opts *cluster.Options) {
 	flags.BoolVar(&opts.Fsync, "fsync", opts.Fsync, "make etcd flush to disk")
-	flags.DurationVar(&opts.EtcdProgress, "etcd-progress", opts.EtcdProgress, "how often a ready-made etcd reports its progress")
+	flags.BoolVar(&opts.InstalledEtcd, "installed-etcd", opts.InstalledEtcd, "make the launcher start the program etcd")
 	flags.BoolVar(&opts.WithoutControllers, "without-controllers", opts.WithoutControllers,
 		"don't run kube-controller-manager and kube-scheduler")
 	flags.IntVar(&opts.Nodes, "nodes", opts.Nodes, "number of stand-in nodes (default 2, or 0 without controllers)")
@@ -61,7 +61,7 @@ func runArgs(opts cluster.Options) []string {
 	args := []string{
 		"run", "--dir", opts.Home.Root(),
 		"--fsync=" + strconv.FormatBool(opts.Fsync),
-		"--etcd-progress=" + opts.EtcdProgress.String(),
+		"--installed-etcd=" + strconv.FormatBool(opts.InstalledEtcd),
 		"--without-controllers=" + strconv.FormatBool(opts.WithoutControllers),
 		"--nodes", strconv.Itoa(opts.Nodes),
 		"--max-age", opts.MaxAge.String(),

@@ -27,14 +27,12 @@ type Servers struct{}
 func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, error) {
 	client := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdPeer)
-	// As a flag, this would stop the versions of etcd that neither know nor need it.
-	progress := "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=" + setup.EtcdProgress.String()
 	return program("etcd", []string{
 		"--name=controlplane", "--data-dir=" + setup.Home.EtcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=controlplane=" + peer,
 		fmt.Sprintf("--unsafe-no-fsync=%t", !setup.Fsync),
-	}, progress), nil
+	}), nil
 }
 
 // APIServer implements cluster.Servers.
@@ -69,10 +67,9 @@ func (Servers) ControllerManager(flags []string) cluster.Server {
 // Scheduler implements cluster.Servers.
 func (Servers) Scheduler(flags []string) cluster.Server { return program("kube-scheduler", flags) }
 
-func program(name string, flags []string, env ...string) cluster.Server {
+func program(name string, flags []string) cluster.Server {
 	return func(ctx context.Context) error {
 		cmd := exec.CommandContext(ctx, name, flags...)
-		cmd.Env = append(os.Environ(), env...)
 		cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 		cmd.SysProcAttr = child.OwnGroup()
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }

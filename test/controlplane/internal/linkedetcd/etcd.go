@@ -1,4 +1,6 @@
-package linked
+// Package linkedetcd runs a current etcd inside this process. The API server can ask it for its progress. With etcd 3.4,
+// the watch cache needs regular reports instead, which take a tenth of a core.
+package linkedetcd
 
 import (
 	"context"
@@ -13,8 +15,8 @@ import (
 
 const etcdQuota = 2 << 30
 
-// Etcd starts a single-member etcd and waits until it serves.
-func (Servers) Etcd(ctx context.Context, setup cluster.Setup) (cluster.Server, error) {
+// Start starts a single-member etcd and waits until it serves.
+func Start(ctx context.Context, setup cluster.Setup) (cluster.Server, error) {
 	server, err := embed.StartEtcd(etcdConfig(setup))
 	if err != nil {
 		return nil, fmt.Errorf("start etcd: %w", err)
@@ -44,8 +46,6 @@ func etcdConfig(setup cluster.Setup) *embed.Config {
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
 	config.UnsafeNoFsync = !setup.Fsync
 	config.QuotaBackendBytes = etcdQuota
-	// A single member votes for itself. The usual election timeout would only delay the start.
-	config.TickMs, config.ElectionMs = 10, 100
 	config.LogLevel = "warn"
 	config.LogOutputs = []string{setup.Home.EtcdLog()}
 	return config
