@@ -112,7 +112,6 @@ func (s site) setUp(env *testscript.Env) error {
 	}
 	env.Setenv("PATH", s.bin+string(os.PathListSeparator)+env.Getenv("PATH"))
 	env.Setenv("BIN", s.bin)
-	env.Setenv("TAZUNA_VIEW", "text") // its table has each operation. Commands on a terminal don't get the variable
 	env.Setenv("GOGC", os.Getenv("GOGC"))
 	env.Setenv(fixture.SampleVariable, os.Getenv(fixture.SampleVariable))
 	env.Setenv("ID", id)

@@ -105,7 +105,7 @@ func terminal(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 }
 
-// cmdOnTerminal runs a shell command on a terminal until it ends, with the variables of the script except TAZUNA_VIEW.
+// cmdOnTerminal runs a shell command on a terminal until it ends, with the variables of the script.
 func cmdOnTerminal(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) != 1 {
 		ts.Fatalf("usage: [!] on-terminal COMMAND")
@@ -118,7 +118,6 @@ func cmdOnTerminal(ts *testscript.TestScript, neg bool, args []string) {
 	for _, name := range run.again.variables {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
 	}
-	cmd.Env = append(cmd.Env, "TAZUNA_VIEW=")
 	tty, err := pty.Start(cmd)
 	ts.Check(err)
 	defer tty.Close()
