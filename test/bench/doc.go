@@ -73,7 +73,7 @@
 // on any request beyond watches, Lease renewals and one search for missing objects per
 // --drift-interval. Then it restarts the controller and counts the uncompressed bytes from the API
 // server, less those of a restart with one application. An application may cost 32 kB, and 10% more
-// than at the smallest size. The budget for memory is 300 MiB.
+// than at the smallest size. The budget for memory is 235 MiB.
 //
 // Three costs of an application depend on the others. A new application or version rewrites the lists
 // usedBy of its package. A new revision rewrites the Secret of signed releases. An unsigned or missing
@@ -89,8 +89,8 @@
 //
 //   - All programs get the same objects, each program in its own namespace, and run one after the
 //     other.
-//   - Nothing is measured several times to choose the best result. The exceptions are start-up and
-//     the text diff, and their rows note that.
+//   - A budget of time applies to a median. It is that of three runs, unless the row names another number.
+//     A budget of memory applies to what a run needs beyond the command version.
 //   - Applications are only added. A controller's memory is the current value, and the maximum for
 //     a restart. relay.go counts the bytes that it reads.
 package main

@@ -53,6 +53,11 @@ func (w *testbed) charts(t *table) error {
 	if err := w.all(kubectl("create", "namespace", chartsNamespace), tazuna("apply", "--yes", "--wait=false", "--summary").in(dir), diff); err != nil {
 		return err
 	}
+	return t.addMedians(func(t *table, _ int) error { return w.diffCharts(t, diff, &indexes) })
+}
+
+// diffCharts measures diff. The repository counts the downloads of its index in indexes.
+func (w *testbed) diffCharts(t *table, diff command, indexes *atomic.Int32) error {
 	indexes.Store(0)
 	ours, err := w.counted(diff)
 	if err != nil {
@@ -66,7 +71,7 @@ func (w *testbed) charts(t *table) error {
 	if w.peers == noPeers {
 		return nil
 	}
-	template := command{program: "helmfile", args: []string{"template", "--quiet", "--helm-binary", filepath.Join(w.bin, "helm")}}.in(dir)
+	template := command{program: "helmfile", args: []string{"template", "--quiet", "--helm-binary", filepath.Join(w.bin, "helm")}}.in(diff.dir)
 	theirs := line{program: title(template)}
 	if _, err := os.Stat(filepath.Join(w.bin, template.program)); err != nil {
 		theirs.instead = "not installed: run sh test/tools/neighbours.sh " + w.bin

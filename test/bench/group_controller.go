@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// idleBudget limits the memory of a controller with up to idleApplications, in MiB.
-	idleBudget       = 300
+	// idleBudget limits the memory of a controller with up to idleApplications, in MiB above the command version.
+	idleBudget       = 235
 	idleApplications = 1000
 	// idleRequests is the number of additional requests, mostly for reopened watches. It doesn't
 	// grow with the number of applications. One request per second and the searches for missing
@@ -88,7 +88,7 @@ func (w *testbed) applications(t *table, sizes []int, during time.Duration) erro
 			return fmt.Errorf("restart with %d applications: %w", n, err)
 		}
 		restarts, from = append(restarts, measured), n
-		t.add(newRestartRow(restarts))
+		t.add(newRestartRow(restarts, w.startMebibytes))
 	}
 	return nil
 }
@@ -200,7 +200,7 @@ func (w *testbed) rest(t *table, b *background, n int, during time.Duration) err
 		program: "its requests",
 		instead: fmt.Sprintf("%.1f a second: %s", float64(cost.requests)/cost.seconds, orNone(tally(cost.kinds))),
 	})
-	r.memory(idleBudget)
+	r.memory(w.startMebibytes, idleBudget)
 	r.note(cost.others == "", true, "only watches, leases, lists and discovery%s", cost.others)
 	searches := int(during/driftInterval) + 1
 	lists := searches * benchKinds * (n/pageSize + 1)

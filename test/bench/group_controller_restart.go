@@ -65,10 +65,10 @@ func (w *testbed) awaitRuns(b *background, n int) error {
 }
 
 // newRestartRow returns the row of the last restart. The first restart has one application.
-func newRestartRow(all []restart) *row {
+func newRestartRow(all []restart, startMebibytes float64) *row {
 	last := all[len(all)-1]
 	r := newRow(fmt.Sprintf("%d applications, restart", last.applications), last.outcome)
-	r.memory(idleBudget)
+	r.memory(startMebibytes, idleBudget)
 	if len(all) == 1 {
 		r.work = "1 application, restart"
 		r.lines = append(r.lines, line{program: "it reads", instead: fmt.Sprintf("%d bytes", last.bytes)})

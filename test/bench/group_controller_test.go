@@ -57,7 +57,7 @@ func TestValueOfFindsNamedLine(t *testing.T) {
 func TestRestartBudgetRefusesGrowthPerApplication(t *testing.T) {
 	for bytes, kept := range map[int64]bool{500_000 + 999*10_200: true, 500_000 + 999*11_500: false} {
 		all := []restart{{applications: 1, bytes: 500_000}, {applications: 100, bytes: 500_000 + 99*10_000}, {applications: 1000, bytes: bytes}}
-		err := (&table{rows: []*row{newRestartRow(all)}}).verdict(true)
+		err := (&table{rows: []*row{newRestartRow(all, 0)}}).verdict(true)
 		assert.Equal(t, kept, err == nil, err)
 	}
 }

@@ -21,7 +21,7 @@ const (
 	countingDelay  = 250 * time.Millisecond
 	countingRounds = 3
 
-	maxEverydayMebibytes = 150
+	maxEverydayMebibytes = 85
 )
 
 // job has the commands that one program needs for a task. They share a new cache.
@@ -127,7 +127,7 @@ func (w *testbed) measureTasks(t *table, tasks []task, rounds int) error {
 		return err
 	}
 	for _, one := range tasks {
-		t.add(one.toRow(delay))
+		t.add(one.toRow(delay, w.startMebibytes))
 	}
 	return nil
 }
@@ -217,13 +217,13 @@ func (j *job) findMedian() outcome {
 	return median
 }
 
-func (one task) toRow(delay time.Duration) *row {
+func (one task) toRow(delay time.Duration, startMebibytes float64) *row {
 	ours := one.jobs[0]
 	r := newRow(fmt.Sprintf("%s, no cache, %s a request, median of %d", one.work, delay, len(ours.runs)), ours.findMedian())
 	r.note(r.ours().trips <= one.maxTrips, true, "≤ %d round trips", one.maxTrips)
 	if one.maxMegabytes > 0 {
 		r.megabytes(one.maxMegabytes)
-		r.memory(maxEverydayMebibytes)
+		r.memory(startMebibytes, maxEverydayMebibytes)
 	}
 	for _, j := range one.jobs[1:] {
 		r.against(line{program: j.program, outcome: findMedian(j.runs)}, j.least)

@@ -10,15 +10,7 @@ import (
 
 // follow measures the CPU time that status --follow needs for an event, among 1,000 objects.
 func (w *testbed) follow(t *table) error {
-	const (
-		name   = "follow"
-		events = 30
-		pause  = 300 * time.Millisecond // the plugin joins events that come sooner
-		start  = 3 * time.Second
-		// maxShare limits an event, relative to a whole status. An event costs more if the plugin sees it before the
-		// Deployment's controller does, since it then searches why the Deployment isn't ready.
-		maxShare = 0.2
-	)
+	const name = "follow"
 	file, err := w.mixed(name, 1000, 1)
 	if err != nil {
 		return err
@@ -26,6 +18,18 @@ func (w *testbed) follow(t *table) error {
 	if err := w.all(kubectl("create", "namespace", name), tazuna("apply", "-f", file, "--manifest", name, "--yes", "--summary")); err != nil {
 		return err
 	}
+	return t.addMedians(func(t *table, _ int) error { return w.followEvents(t, name) })
+}
+
+func (w *testbed) followEvents(t *table, name string) error {
+	const (
+		events = 30
+		pause  = 300 * time.Millisecond // the plugin joins events that come sooner
+		start  = 3 * time.Second
+		// maxShare limits an event, relative to a whole status. An event costs more if the plugin sees it before the
+		// Deployment's controller does, since it then searches why the Deployment isn't ready.
+		maxShare = 0.2
+	)
 	watch := tazuna("status", name, "--follow", "--timeout", (2*start + 2*events*pause).String())
 	once, onceErr := w.run(tazuna("status", name))
 	idle, idleErr := w.run(watch)

@@ -23,10 +23,11 @@ func (w *testbed) compareSizes(t *table, work string, size int, prepare func(siz
 			return err
 		}
 		c.limit = limit
-		got, err := w.run(c)
+		medians, err := w.medians(longRounds, repeatCommands(c))
 		if err != nil {
 			return err
 		}
+		got := medians[0]
 		r.lines = append(r.lines, line{program: strconv.Itoa(n), outcome: got})
 		limit = time.Duration(5 * growth.MaxFactor * got.seconds * float64(time.Second))
 	}
@@ -131,11 +132,11 @@ func (w *testbed) growRepository(t *table) error {
 			files[app+"/overlays/prod/kustomization.yaml"] = "resources: [../../base]\n"
 		}
 		dir := w.path(fmt.Sprint("init-", size))
-		return tazuna("init").in(dir), writeFiles(dir, files)
+		return tazuna("init", "--force").in(dir), writeFiles(dir, files)
 	})
 }
 
-// growth measures each shape once.
+// growth measures each shape in one view.
 func (w *testbed) growth(t *table) error {
 	return errors.Join(w.growInFiles(t, growth.Views()[0]), w.growInCluster(t, growth.LargeObjects(), 1), w.growEnvironments(t), w.growRevisions(t),
 		w.growRepository(t), w.growNeighbours(t))

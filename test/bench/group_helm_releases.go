@@ -35,6 +35,10 @@ func (w *testbed) helmReleases(t *table) error {
 	if err := w.storeHelmReleases(); err != nil {
 		return err
 	}
+	return t.addMedians(func(t *table, _ int) error { return w.readHelmReleases(t) })
+}
+
+func (w *testbed) readHelmReleases(t *table) error {
 	ours, err := w.counted(tazuna("status", "--from", "helm", "-A", "--view", "changes"))
 	if err != nil {
 		return err

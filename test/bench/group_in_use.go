@@ -206,7 +206,7 @@ func (w *testbed) compareNamespaces(t *table, rounds int) error {
 		r.comparesCPU = true
 		r.against(line{program: "alone in its namespace", outcome: alone}, 0)
 		r.note(r.ours().cpu <= maxCPUGrowth*alone.cpu, false, "≤ %g× the CPU time (%.2f×)", maxCPUGrowth, r.ours().cpu/alone.cpu)
-		r.memory(math.Ceil(maxMemoryGrowth*alone.mebibyte + step.moreMebibytes))
+		r.memory(w.startMebibytes, math.Ceil(maxMemoryGrowth*alone.mebibyte-w.startMebibytes+step.moreMebibytes))
 		r.megabytes(alone.megabytes + step.moreMegabytes)
 		t.add(r)
 	}
@@ -236,9 +236,9 @@ func (w *testbed) readManyNamespaces(t *table) error {
 		maxMegabytes, maxMebibytes float64
 		args                       []string
 	}{
-		{"status in a cluster in use", 4, 0.2, 100, []string{"crowded"}},
-		{fmt.Sprintf("status of %d namespaces", spreadNamespaces), 10, 1.5, 120, []string{"-f", w.path("tazuna.yaml")}},
-		{fmt.Sprintf("status of %d Helm releases in a namespace each", spreadReleases), 20, 3.5, 145, []string{"--from", "helm", "-A"}},
+		{"status in a cluster in use", 4, 0.2, 35, []string{"crowded"}},
+		{fmt.Sprintf("status of %d namespaces", spreadNamespaces), 10, 1.5, 55, []string{"-f", w.path("tazuna.yaml")}},
+		{fmt.Sprintf("status of %d Helm releases in a namespace each", spreadReleases), 20, 3.5, 80, []string{"--from", "helm", "-A"}},
 	} {
 		j := newJob("", 0, tazuna(append([]string{"status", "--view", "changes"}, step.args...)...))
 		if err := w.runJob(j, countingDelay); err != nil {
@@ -247,7 +247,7 @@ func (w *testbed) readManyNamespaces(t *table) error {
 		r := newRow(fmt.Sprintf("%s, no cache, %s a request", step.work, countingDelay), j.runs[0])
 		r.note(r.ours().trips <= step.maxTrips, true, "≤ %d round trips", step.maxTrips)
 		r.megabytes(step.maxMegabytes)
-		r.memory(step.maxMebibytes)
+		r.memory(w.startMebibytes, step.maxMebibytes)
 		t.add(r)
 	}
 	return nil

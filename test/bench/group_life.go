@@ -23,7 +23,11 @@ const maxFarPeerObjects = 1000
 
 // life measures a first installation, an unchanged set, a set with 1 % changes, and the deletion.
 func (w *testbed) life(t *table, n int, delay time.Duration) error {
-	set := fmt.Sprintf("%d", n)
+	return t.addMedians(func(t *table, round int) error { return w.playLife(t, n, delay, round) })
+}
+
+func (w *testbed) playLife(t *table, n int, delay time.Duration, round int) error {
+	set := fmt.Sprintf("%d-%d", n, round)
 	if delay > 0 {
 		set = "far-" + set
 	}
@@ -138,7 +142,7 @@ func (l *life) unchanged() error {
 		r.noWrites()
 		if l.n == 10000 && l.delay == 0 {
 			r.seconds(4)
-			r.memory(400)
+			r.memory(l.w.startMebibytes, 335)
 		}
 		if what.verb == "apply" {
 			if err := l.finish(r, updates, 1, 5, 5); err != nil {

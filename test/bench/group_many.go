@@ -32,6 +32,10 @@ func (w *testbed) many(t *table) error {
 	if err := w.all(kubectl("create", "namespace", namespace), tazuna("apply", "--yes", "--wait=false", "--summary").in(dir)); err != nil {
 		return err
 	}
+	return t.addMedians(func(t *table, _ int) error { return w.diffManyManifests(t, dir) })
+}
+
+func (w *testbed) diffManyManifests(t *table, dir string) error {
 	ours, err := w.counted(tazuna("diff", "--summary").in(dir))
 	if err != nil {
 		return err

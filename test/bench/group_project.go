@@ -35,10 +35,14 @@ spec:
 // project measures how the cost of a tazuna.yaml grows with its manifests.
 func (w *testbed) project(t *table) error {
 	return steps(
-		func() error { return w.installProjects(t, "near", 0) },
-		func() error { return w.keepOneImage(t, fmt.Sprint("near-", largeProject)) },
-		func() error { return w.installProjects(t, "slow", slowProjectDelay) },
+		func() error { return w.compareProjects(t, "near", 0) },
+		func() error { return w.keepOneImage(t, fmt.Sprint("near0-", largeProject)) },
+		func() error { return w.compareProjects(t, "slow", slowProjectDelay) },
 	)
+}
+
+func (w *testbed) compareProjects(t *table, prefix string, delay time.Duration) error {
+	return t.addMedians(func(t *table, round int) error { return w.installProjects(t, fmt.Sprint(prefix, round), delay) })
 }
 
 func (w *testbed) installProjects(t *table, prefix string, delay time.Duration) error {

@@ -42,7 +42,7 @@ func (w *testbed) promotion(t *table) error {
 			return err
 		}
 	}
-	t.add(task{work: "promotion of a chart", maxTrips: maxPromotionTrips, jobs: []*job{promote}}.toRow(delay))
+	t.add(task{work: "promotion of a chart", maxTrips: maxPromotionTrips, jobs: []*job{promote}}.toRow(delay, w.startMebibytes))
 	return nil
 }
 

@@ -6,15 +6,18 @@ import (
 	"path/filepath"
 )
 
+// startRounds is high, since a start is short and varies much.
+const startRounds = 21
+
 // startUp compares the time until the first output.
 func (w *testbed) startUp(t *table) error {
-	best, err := w.measureFastest(10, tazuna("version", "--client"), kubectl("version", "--client"), helm("version"))
+	got, err := w.medians(startRounds, repeatCommands(tazuna("version", "--client"), kubectl("version", "--client"), helm("version")))
 	if err != nil {
 		return err
 	}
-	r := newRow("start-up (version --client), best of 10", best[0])
-	r.against(line{program: "kubectl version --client", outcome: best[1]}, 1)
-	r.against(line{program: "helm version", outcome: best[2]}, 0)
+	r := newRow(fmt.Sprint("start-up (version --client), median of ", startRounds), got[0])
+	r.against(line{program: "kubectl version --client", outcome: got[1]}, 1)
+	r.against(line{program: "helm version", outcome: got[2]}, 0)
 	t.add(r)
 	return nil
 }

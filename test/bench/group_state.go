@@ -15,12 +15,17 @@ type recorded struct {
 
 // stateCommands measures every command that reads or writes records.
 func (w *testbed) stateCommands(t *table, n int) error {
-	s := &recorded{w: w, t: t, n: n, name: fmt.Sprintf("state-%d", n)}
+	return t.addMedians(func(t *table, round int) error {
+		return (&recorded{w: w, t: t, n: n, name: fmt.Sprintf("state-%d-%d", n, round)}).play()
+	})
+}
+
+func (s *recorded) play() error {
 	var err error
-	if s.dir, err = w.tazunaYAML(s.name, n, 1); err != nil {
+	if s.dir, err = s.w.tazunaYAML(s.name, s.n, 1); err != nil {
 		return err
 	}
-	if err := w.all(kubectl("create", "namespace", s.name), tazuna("apply", "-y", "--wait=false", "--summary").in(s.dir)); err != nil {
+	if err := s.w.all(kubectl("create", "namespace", s.name), tazuna("apply", "-y", "--wait=false", "--summary").in(s.dir)); err != nil {
 		return err
 	}
 	return steps(s.looks, s.drifts, s.lost, s.forgets, s.destroys, s.adopts)
@@ -43,7 +48,7 @@ func (s *recorded) parts() int { return 2 + s.n/2000 }
 func (s *recorded) finish(r *row, seconds, mebibyte float64) {
 	if s.n == 10000 {
 		r.seconds(seconds)
-		r.memory(mebibyte)
+		r.memory(s.w.startMebibytes, mebibyte)
 	}
 	s.t.add(r)
 }
@@ -76,17 +81,17 @@ func (s *recorded) looks() error {
 	live := kinds + s.n/500 + 8
 	one := fmt.Sprintf("ConfigMap/o-%05d", 6)
 	return s.run([]look{
-		{"first plan", []string{"plan", "--summary"}, live, 4, 400},
-		{"plan", []string{"plan", "--summary"}, live, 4, 400},
-		{"apply unchanged", []string{"apply", "--summary"}, live, 4, 400},
-		{"state sync unchanged", []string{"state", "sync", "--summary"}, live, 4, 400},
-		{"status", []string{"status"}, live + 1, 2, 400}, // only events show a preempted Pod
-		{"state list", []string{"state", "list"}, 4, 1, 200},
-		{"state diff", []string{"state", "diff"}, 4, 2.5, 400},
-		{"state drift", []string{"state", "drift"}, live, 1.5, 200},
-		{"state show of one", []string{"state", "show", s.name, one}, 4, 1, 200},
-		{"state migrate, nothing to do", []string{"state", "migrate", s.name, "-y"}, 4, 1, 200},
-		{"state unlock, no lock", []string{"state", "unlock", s.name, "-y"}, 4, 0.5, 100},
+		{"first plan", []string{"plan", "--summary"}, live, 4, 335},
+		{"plan", []string{"plan", "--summary"}, live, 4, 335},
+		{"apply unchanged", []string{"apply", "--summary"}, live, 4, 335},
+		{"state sync unchanged", []string{"state", "sync", "--summary"}, live, 4, 335},
+		{"status", []string{"status"}, live + 1, 2, 335}, // only events show a preempted Pod
+		{"state list", []string{"state", "list"}, 4, 1, 135},
+		{"state diff", []string{"state", "diff"}, 4, 2.5, 335},
+		{"state drift", []string{"state", "drift"}, live, 1.5, 135},
+		{"state show of one", []string{"state", "show", s.name, one}, 4, 1, 135},
+		{"state migrate, nothing to do", []string{"state", "migrate", s.name, "-y"}, 4, 1, 135},
+		{"state unlock, no lock", []string{"state", "unlock", s.name, "-y"}, 4, 0.5, 35},
 	})
 }
 
@@ -103,8 +108,8 @@ func (s *recorded) drifts() error {
 	touched := (s.n + 99) / 100
 	live := 2*(kinds+s.n/500) + 16
 	if err := s.run([]look{
-		{"state drift of 1 %", []string{"state", "drift"}, live + touched, 2.5, 400},
-		{"plan with drift of 1 %", []string{"plan", "--summary"}, live + touched, 5, 400},
+		{"state drift of 1 %", []string{"state", "drift"}, live + touched, 2.5, 335},
+		{"plan with drift of 1 %", []string{"plan", "--summary"}, live + touched, 5, 335},
 	}); err != nil {
 		return err
 	}
@@ -113,7 +118,7 @@ func (s *recorded) drifts() error {
 		return err
 	}
 	r.requests(live + 2*touched + 2*s.parts() + 8 + revisionRequests)
-	s.finish(r, 10, 400)
+	s.finish(r, 10, 335)
 	return nil
 }
 
@@ -135,12 +140,12 @@ func (s *recorded) lost() error {
 	}
 	// This searches all kinds of the server.
 	r.requests(120 + s.n/500 + 2*s.parts())
-	s.finish(r, 6, 400)
+	s.finish(r, 6, 335)
 	if r, err = s.measure("apply that completes the record", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
 	r.requests(2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests)
-	s.finish(r, 10, 600)
+	s.finish(r, 10, 535)
 	return nil
 }
 
@@ -151,12 +156,12 @@ func (s *recorded) forgets() error {
 		return err
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 2*s.parts() + 16 + forgetRequests)
-	s.finish(r, 25, 400)
+	s.finish(r, 25, 335)
 	if r, err = s.measure("apply of existing objects", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests) // each object gets the label
-	s.finish(r, 10, 600)
+	s.finish(r, 10, 535)
 	return nil
 }
 
@@ -166,7 +171,7 @@ func (s *recorded) destroys() error {
 		return err
 	}
 	r.requestsOfDeletion(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests + linkLists + ownedLists)
-	s.finish(r, 30, 400)
+	s.finish(r, 30, 335)
 	return nil
 }
 
@@ -185,6 +190,6 @@ func (s *recorded) adopts() error {
 		return err
 	}
 	r.requests(3*s.n + 2*(kinds+s.n/500) + 120 + 3*s.parts() + revisionRequests)
-	s.finish(r, 60, 600)
+	s.finish(r, 60, 535)
 	return nil
 }

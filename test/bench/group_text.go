@@ -11,7 +11,7 @@ const longText = 20000
 
 // text measures the text diff of one large object in files. This includes the start of the program,
 // but no cluster.
-func (w *testbed) text(t *table) error {
+func (w *testbed) text(t *table, rounds int) error {
 	before, err := w.long("before", 0)
 	if err != nil {
 		return err
@@ -24,17 +24,17 @@ func (w *testbed) text(t *table) error {
 		if err != nil {
 			return err
 		}
-		best, err := w.measureFastest(3, tazuna("diff", "-f", after, "--against", before, "--view", "text"))
+		medians, err := w.medians(rounds, repeatCommands(tazuna("diff", "-f", after, "--against", before, "--view", "text")))
 		if err != nil {
 			return err
 		}
-		got := best[0]
+		got := medians[0]
 		if got.code != 1 {
 			return fmt.Errorf("text diff, %s: exit code %d, wanted 1", what.name, got.code)
 		}
-		r := newRow(fmt.Sprintf("text diff of %d lines, %s, best of 3", longText, what.name), got)
+		r := newRow(fmt.Sprintf("text diff of %d lines, %s, median of %d", longText, what.name, rounds), got)
 		r.seconds(1)
-		r.memory(190)
+		r.memory(w.startMebibytes, 125)
 		t.add(r)
 	}
 	return nil

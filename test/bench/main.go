@@ -108,7 +108,7 @@ func run(o options) (err error) {
 		return err
 	}
 	defer w.stop()
-	if err := w.warmUp(); err != nil {
+	if err := steps(w.warmUp, w.measureStart); err != nil {
 		return err
 	}
 	t := newTable(os.Stdout)
@@ -144,10 +144,10 @@ func (w *testbed) listGroups(o options, t *table) map[string]func() error {
 		},
 		"far":        func() error { return w.life(t, slices.Max(o.sizes()), 20*time.Millisecond) },
 		"state":      func() error { return w.stateCommands(t, min(slices.Max(o.sizes()), o.maxRecorded)) },
-		"text":       func() error { return w.text(t) },
+		"text":       func() error { return w.text(t, o.rounds) },
 		"controller": func() error { return w.applications(t, o.applicationCounts(), o.idle) },
 		"start": func() error {
-			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) }, func() error { return w.compareWithRevision(t) },
+			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) }, func() error { return w.compareWithRevision(t, o.rounds) },
 				func() error { return w.compareChartWithRevision(t) })
 		},
 	}

@@ -76,6 +76,9 @@ func (r *row) seconds(most float64) {
 	r.note(r.ours().seconds <= most, false, "≤ %g s", most)
 }
 
-func (r *row) memory(most float64) { r.note(r.ours().mebibyte <= most, false, "≤ %g MiB", most) }
+// memory limits the MiB that a run needs beyond start, the memory of the command version.
+func (r *row) memory(start, most float64) {
+	r.note(r.ours().mebibyte-start <= most, false, "≤ %g MiB above the %.0f of version", most, start)
+}
 
 func (r *row) megabytes(most float64) { r.note(r.ours().megabytes <= most, true, "≤ %.2f MB", most) }

@@ -24,13 +24,13 @@ func TestVerdictNamesExceededBudgets(t *testing.T) {
 		counts string // with -requests-only
 		all    string
 	}{
-		"kept":                  {budget: func(r *row) { r.requests(10); r.noWrites(); r.seconds(2); r.memory(100) }},
+		"kept":                  {budget: func(r *row) { r.requests(10); r.noWrites(); r.seconds(2); r.memory(60, 40) }},
 		"requests":              {func(r *row) { r.requests(9) }, "≤ 9 requests, found 2.00 s, 100 MiB, 10 requests, 0 writes", "≤ 9 requests"},
 		"a slow deletion":       {budget: func(r *row) { r.requestsOfDeletion(6) }},
 		"a deletion":            {func(r *row) { r.requestsOfDeletion(5) }, "≤ 5 requests and 2 a second", "≤ 5 requests"},
 		"seconds":               {func(r *row) { r.seconds(1.5) }, "", "≤ 1.5 s"},
 		"bytes":                 {func(r *row) { r.lines[0].megabytes = 2; r.megabytes(1.5) }, "≤ 1.50 MB", "≤ 1.50 MB"},
-		"memory":                {func(r *row) { r.memory(99) }, "", "≤ 99 MiB"},
+		"memory":                {func(r *row) { r.memory(60, 39) }, "", "≤ 39 MiB above the 60 of version"},
 		"another program":       {func(r *row) { r.against(line{program: "kubectl", outcome: measured(7, 1, 1, 1)}, 4) }, "", "≤ 1/4 of kubectl"},
 		"a slower program":      {budget: func(r *row) { r.against(line{program: "kubectl", outcome: measured(8, 1, 1, 1)}, 4) }},
 		"no budget":             {budget: func(r *row) { r.against(line{program: "kubectl", outcome: measured(1, 1, 1, 1)}, 0) }},

@@ -33,6 +33,8 @@ type testbed struct {
 	bin, dir, kubeconfig string
 	peers                peers
 	pluginLimit          time.Duration
+	// startMebibytes is the memory of the command version. Most of it is the program's code.
+	startMebibytes float64
 }
 
 func (w *testbed) start() error {
@@ -152,27 +154,6 @@ func (w *testbed) all(commands ...command) error {
 	return nil
 }
 
-// measureFastest returns the fastest of n calls for each command. The commands take turns, so a slow moment
-// of the machine affects them all. A command that was stopped isn't called again.
-func (w *testbed) measureFastest(n int, commands ...command) ([]outcome, error) {
-	best := make([]outcome, len(commands))
-	for round := range n {
-		for i, c := range commands {
-			if best[i].stopped {
-				continue
-			}
-			got, err := w.run(c)
-			if err != nil {
-				return nil, err
-			}
-			if round == 0 || got.stopped || got.seconds < best[i].seconds {
-				best[i] = got
-			}
-		}
-	}
-	return best, nil
-}
-
 // counted runs a program and counts the requests of all clients. It ignores renewals of locks,
 // since their number depends on the duration.
 func (w *testbed) counted(c command) (outcome, error) {
@@ -245,4 +226,14 @@ func (w *testbed) warmUp() error {
 	}
 	apply := tazuna("apply", "-f", file, "--manifest", "warm", "--yes", "--wait=false", "--summary")
 	return w.all(kubectl("create", "namespace", "warm"), apply, apply, command{program: "kubectl", args: []string{"diff", "--server-side", "-f", file}, differs: true})
+}
+
+// measureStart sets startMebibytes.
+func (w *testbed) measureStart() error {
+	got, err := w.medians(longRounds, repeatCommands(tazuna("version", "--client")))
+	if err != nil {
+		return err
+	}
+	w.startMebibytes = got[0].mebibyte
+	return nil
 }
