@@ -101,6 +101,7 @@ func (m *life) undo(bad release) {
 func (m *life) rollBack(bad release) {
 	end := m.deploy(bad)
 	require.Equal(m.t, bad.breaks != "", end.code != 0, end.text)
+	m.awaitAutoscalers()
 	m.callTool(m.t, "kubectl", "patch", "configmap", "settings", "-p", `{"data":{"tuning":"60"}}`)
 	want := promise{job: m.readUID("batch", "jobs"), password: bad.formatPassword(), tuning: "60"}
 	args := []string{"rollback", m.id, "-n", m.id}
@@ -124,6 +125,17 @@ func (m *life) rollBack(bad release) {
 		args = strings.Fields(strings.ReplaceAll(step[1], "'", ""))
 	}
 	require.FailNow(m.t, "the printed steps don't end", end.text)
+}
+
+// awaitAutoscalers waits for the first action of each new autoscaler, which comes after 15 seconds. Between the plan of a
+// rollback and its write, that action would fail the run.
+func (m *life) awaitAutoscalers() {
+	isNew := func(u unstructured.Unstructured) bool {
+		return u.GetAnnotations()["autoscaling.alpha.kubernetes.io/conditions"] == "" // autoscaling/v1 has no such field
+	}
+	require.EventuallyWithT(m.t, func(t *assert.CollectT) {
+		assert.False(t, slices.ContainsFunc(m.listLive(m.t, "autoscaling", "horizontalpodautoscalers"), isNew))
+	}, time.Minute, 200*time.Millisecond, "an autoscaler has no conditions")
 }
 
 var nextRollback = regexp.MustCompile(`(?m)^Next: kubectl.tazuna (rollback .*)$`)
