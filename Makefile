@@ -202,7 +202,7 @@ chaos: build build-controlplane ## Kill runs at every request, then random fault
 		go test -ldflags '-s -w' -count 1 -v -timeout 0 ./test/chaos
 
 .PHONY: bench
-bench: build ## Measure requests, time, memory and growth against kubectl and helm, in 10 to 15 minutes
+bench: build ## Measure requests, time, memory and growth against kubectl and helm
 	@sh test/bench/run.sh -most $(BENCH) $(BENCHFLAGS)
 
 .PHONY: bench-all

@@ -2,7 +2,7 @@
 // budgets of the design. Its table has the time, memory and requests of each program. It also shows
 // how much longer kubectl and helm take for the same work. README.md has the results.
 //
-//	make bench                   # up to 1,000 objects, in 10 to 15 minutes
+//	make bench                   # up to 1,000 objects
 //	make bench-all               # all groups, and the slow commands of other programs
 //	make bench-all BENCH=10000   # takes hours
 //	make bench BENCHFLAGS='-groups growth'
