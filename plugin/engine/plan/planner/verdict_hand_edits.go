@@ -19,7 +19,7 @@ func (c *comparison) overwritesHandEdit(j judgedFinding) bool {
 	case plan.VerdictDrift:
 		return hasPerson || (len(owners) == 0 && c.isUnsignedEdit(j.Finding))
 	case plan.VerdictChange: // kubectl apply causes no conflict, since its fields count as ours
-		// If kubectl's annotation is the last apply, its values only differ from the live ones by the server's spelling.
+		// In a takeover from kubectl apply, its fields only differ from its annotation by the server's spelling.
 		isEdited := c.basis != plan.BasisAnnotation && j.Applied.OK && !object.Equal(j.Applied.V, j.Live.V)
 		return hasPerson && isEdited && !j.overrules && !j.Excluded && !slices.ContainsFunc(owners, c.ownership.IsOurs)
 	default:

@@ -1,6 +1,6 @@
 // Package cluster runs a whole Kubernetes control plane: etcd, kube-apiserver,
-// kube-controller-manager, kube-scheduler and stand-in nodes. The four servers come from package
-// linked or package external.
+// kube-controller-manager, kube-scheduler and stand-in nodes. The four servers come from the packages
+// linked, linkedetcd and external.
 //
 // Flow: Run locks the home, creates certificates and kubeconfigs, opens the control endpoint and
 // starts the parts one after another. Then it waits until its context ends or a part fails.
