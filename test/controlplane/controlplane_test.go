@@ -98,6 +98,27 @@ func TestRequestsAndFaults(t *testing.T) {
 	p.kubectl("delete", "configmap", "three")
 }
 
+func TestResetRestoresTheFirstObjects(t *testing.T) {
+	p := newPlane(t)
+	p.apply(fates)
+	p.kubectl("create", "namespace", "held")
+	p.kubectl("patch", "namespace", "held", "-p", `{"metadata": {"finalizers": ["example.com/held"]}}`)
+	p.kubectl("label", "node", "node-1", "changed=true")
+	p.kubectl("delete", "clusterrole", "view")
+	p.control("fault", "--match", "verb=list", "--status", "403")
+
+	p.control("reset")
+	if got := p.kubectl("get", "pods,jobs,pvc,pv", "-A", "-o", "name"); got != "" {
+		t.Errorf("these objects are left: %s", got)
+	}
+	if got := p.kubectl("get", "namespace/held", "--ignore-not-found") + p.kubectl("get", "nodes", "-l", "changed"); got != "" {
+		t.Errorf("these changes are left: %s", got)
+	}
+	p.kubectl("get", "clusterrole", "view")
+	p.apply(fates)
+	p.kubectl("wait", "--for=condition=Complete", "job/job", "--timeout=30s")
+}
+
 func TestCrashAndRestart(t *testing.T) {
 	p := newPlane(t, "--without-controllers")
 	before := p.kubeconfig

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/assert"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/jsonpath"
 
@@ -20,42 +22,41 @@ import (
 // commands returns the commands of scripts, which doc.go describes.
 func commands() map[string]func(*testscript.TestScript, bool, []string) {
 	return map[string]func(*testscript.TestScript, bool, []string){
-		"tazuna":            cmdTazuna,
-		"kubectl":           cmdKubectl,
-		"cpctl":             cmdCpctl,
-		"follow":            cmdFollow,
-		"follow-flags":      cmdFollowFlags,
-		"agree":             cmdAgree,
-		"code":              cmdCode,
-		"writes":            cmdWrites,
-		"apply-twice":       cmdApplyTwice,
-		"writes-again":      cmdWritesAgain,
-		"verdicts":          cmdVerdicts,
-		"json":              cmdJSON,
-		"waitfor":           cmdWaitfor,
-		"terminal":          terminal,
-		"on-terminal":       cmdOnTerminal,
-		"replace":           cmdReplace,
-		"mode":              cmdMode,
-		"own-controlplane":  cmdOwnControlplane,
-		"lone-controlplane": cmdLoneControlplane,
-		"package":           cmdPackage,
-		"deckhouse":         cmdDeckhouse,
-		"role":              cmdRole,
-		"k9s":               cmdK9s,
-		"registry":          cmdRegistry,
-		"chart-repository":  cmdChartRepository,
-		"serve":             cmdServe,
-		"push":              cmdPush,
-		"expand":            cmdExpand,
-		"extension-server":  cmdExtensionServer,
-		"skewed-clock":      cmdSkewedClock,
-		"proxy":             cmdProxy,
-		"requests":          cmdRequests,
-		"transcript":        cmdTranscript,
-		"captured-files":    cmdCapturedFiles,
-		"capture":           cmdCapture,
-		"restore":           cmdRestore,
+		"tazuna":           cmdTazuna,
+		"kubectl":          cmdKubectl,
+		"cpctl":            cmdCpctl,
+		"follow":           cmdFollow,
+		"follow-flags":     cmdFollowFlags,
+		"agree":            cmdAgree,
+		"code":             cmdCode,
+		"writes":           cmdWrites,
+		"apply-twice":      cmdApplyTwice,
+		"writes-again":     cmdWritesAgain,
+		"verdicts":         cmdVerdicts,
+		"json":             cmdJSON,
+		"waitfor":          cmdWaitfor,
+		"terminal":         terminal,
+		"on-terminal":      cmdOnTerminal,
+		"replace":          cmdReplace,
+		"mode":             cmdMode,
+		"own-controlplane": cmdOwnControlplane,
+		"package":          cmdPackage,
+		"deckhouse":        cmdDeckhouse,
+		"role":             cmdRole,
+		"k9s":              cmdK9s,
+		"registry":         cmdRegistry,
+		"chart-repository": cmdChartRepository,
+		"serve":            cmdServe,
+		"push":             cmdPush,
+		"expand":           cmdExpand,
+		"extension-server": cmdExtensionServer,
+		"skewed-clock":     cmdSkewedClock,
+		"proxy":            cmdProxy,
+		"requests":         cmdRequests,
+		"transcript":       cmdTranscript,
+		"captured-files":   cmdCapturedFiles,
+		"capture":          cmdCapture,
+		"restore":          cmdRestore,
 	}
 }
 
@@ -278,19 +279,28 @@ func cmdOwnControlplane(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: own-controlplane [CONTEXT] [--FLAG...]")
 	}
 	run := of(ts)
-	own, err := run.start(ts.MkAbs("cp"+strings.Join(args, "")), flags...)
-	ts.Check(err)
-	ts.Defer(func() {
-		if err := own.stop(); err != nil {
-			ts.Logf("%v", err)
-		}
-	})
+	own := run.takeOwn(ts, flags)
 	if len(args) == 1 {
+		ts.Check(os.Symlink(own.controlplane, ts.MkAbs("cp"+args[0])))
 		ts.Check(addContext(ts.Getenv("KUBECONFIG"), args[0], own.kubeconfig))
 		return
 	}
 	run.controlplane = own.controlplane
 	ts.Check(run.use(ts, own.kubeconfig))
+}
+
+// takeOwn returns a control plane that no other script uses until this one ends.
+func (run *script) takeOwn(ts *testscript.TestScript, flags []string) site {
+	if len(flags) > 0 {
+		own, err := run.start(ts.MkAbs(newID("cp")), flags...)
+		ts.Check(err)
+		ts.Defer(func() { assert.NoError(run.spare.t, own.stop()) })
+		return own
+	}
+	own, err := run.spare.take(run.site)
+	ts.Check(err)
+	ts.Defer(func() { run.spare.offer(own) })
+	return own
 }
 
 // addContext adds the current context of another kubeconfig under a name.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -28,7 +28,9 @@ func (s site) start(dir string, flags ...string) (site, error) {
 		return site{}, fmt.Errorf("start a control plane: %w\n%s", err, &stderr)
 	}
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	s.controlplane, s.kubeconfig = dir, lines[len(lines)-1]
+	s.controlplane = dir
+	s.kubeconfig = lines[len(lines)-1]
+	s.started = time.Now()
 	return s, nil
 }
 
@@ -57,10 +59,8 @@ func (s site) startOwn(t *testing.T) site {
 	return own
 }
 
-// sharedSites gives scripts a control plane to share: first the given one, and then new ones.
+// sharedSites gives scripts a control plane to share: first the given one, and then spare ones.
 type sharedSites struct {
-	t       *testing.T
-	dir     string
 	mu      sync.Mutex
 	given   site
 	current site
@@ -71,8 +71,8 @@ type sharedSites struct {
 
 func newSharedSites(t *testing.T, given site) *sharedSites {
 	t.Helper()
-	shared := &sharedSites{t: t, dir: t.TempDir(), given: given, current: given, users: map[site]int{}}
-	t.Cleanup(func() { shared.stopIfUnused(shared.current) })
+	shared := &sharedSites{given: given, current: given, users: map[site]int{}}
+	t.Cleanup(func() { shared.offerIfUnused(shared.current) })
 	return shared
 }
 
@@ -82,11 +82,11 @@ func (s *sharedSites) take() (site, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.scripts == scriptsPerControlplane {
-		next, err := s.given.start(filepath.Join(s.dir, strconv.Itoa(len(s.users))))
+		next, err := s.given.spare.take(s.given)
 		if err != nil {
 			return site{}, err
 		}
-		s.stopIfUnused(s.current)
+		s.offerIfUnused(s.current)
 		s.current, s.scripts = next, 0
 	}
 	if s.scripts == 0 {
@@ -104,12 +104,12 @@ func (s *sharedSites) release(taken site) {
 	defer s.mu.Unlock()
 	s.users[taken]--
 	if taken != s.current {
-		s.stopIfUnused(taken)
+		s.offerIfUnused(taken)
 	}
 }
 
-func (s *sharedSites) stopIfUnused(old site) {
+func (s *sharedSites) offerIfUnused(old site) {
 	if old != s.given && s.users[old] == 0 {
-		assert.NoError(s.t, old.stop())
+		s.given.spare.offer(old)
 	}
 }

@@ -105,11 +105,9 @@
 //	                          change; ^ and $ match at each line, and '.*word.*\n' is a whole line
 //	mode OCTAL FILE           check the permissions of a file
 //	own-controlplane [CONTEXT] [--FLAG...]
-//	                          start a control plane for this script alone; with a name, it is an
-//	                          additional context, and its directory is $WORK/cpCONTEXT; the flags
-//	                          are those of controlplane start
-//	lone-controlplane         use a control plane alone, after other scripts of packages; their
-//	                          definitions and records are gone, but their workloads stay
+//	                          use an empty control plane alone; with a name, it is an additional
+//	                          context, and its directory is $WORK/cpCONTEXT; the flags are those of
+//	                          controlplane start
 //	captured-files            copy test/testdata/formats/files, which earlier releases have applied
 //	capture COMMIT            save the objects of the cluster as test/testdata/formats/COMMIT.json
 //	restore COMMIT            write those objects to the cluster; it needs own-controlplane

@@ -75,6 +75,7 @@ func findStoredFormat(text string) int {
 func (f storedFormat) runScript(t *testing.T, s site, name, program string) {
 	t.Helper()
 	s.unrepeatedScripts = &unrepeatedScripts{}
+	s.spare = newSpareSites(t)
 	testscript.RunT(checkedTest{t}, testscript.Params{
 		Files: []string{filepath.Join(formatScriptsDir, name+".txtar")},
 		Setup: func(env *testscript.Env) error {

@@ -20,9 +20,10 @@ import (
 
 // site has the programs and the control plane that all tests share.
 type site struct {
-	bin          string // directory of the programs
-	kubeconfig   string // of the administrator
-	controlplane string // directory of the control plane
+	bin          string    // directory of the programs
+	kubeconfig   string    // of the administrator
+	controlplane string    // directory of the control plane
+	started      time.Time // zero for the control plane in the environment
 	// unrepeatedScripts has the scripts whose last run wasn't repeated; set by TestScripts.
 	unrepeatedScripts *unrepeatedScripts
 	// linked and spare are set by TestScripts too.

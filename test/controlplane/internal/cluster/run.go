@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/control"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/pki"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/snapshot"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/standin"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
@@ -104,6 +105,9 @@ func (p *plane) run(ctx context.Context) error {
 	defer p.parts.stop(stopEach)
 
 	if err := p.start(ctx, base); err != nil {
+		return err
+	}
+	if err := snapshot.Ensure(ctx, p.state.Ports.EtcdClient, p.opts.Home.Snapshot()); err != nil {
 		return err
 	}
 	p.phase.Set(control.PhaseUp)

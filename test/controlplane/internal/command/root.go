@@ -40,7 +40,7 @@ func New(servers cluster.Servers) *cobra.Command {
 		}
 		return home.Open(dir)
 	}
-	root.AddCommand(newStart(open), newRun(open, servers), newStop(open), newStatus(open), newUser(open))
+	root.AddCommand(newStart(open), newRun(open, servers), newStop(open), newReset(open), newStatus(open), newUser(open))
 	root.AddCommand(newRequests(open), newLatency(open), newFault(open))
 	return root
 }

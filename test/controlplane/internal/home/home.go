@@ -51,6 +51,9 @@ func (h Home) EtcdLog() string { return filepath.Join(h.root, "etcd.log") }
 // EtcdData is the directory of etcd's data.
 func (h Home) EtcdData() string { return filepath.Join(h.root, "etcd") }
 
+// Snapshot is the file with the objects of the first start.
+func (h Home) Snapshot() string { return filepath.Join(h.root, "snapshot.json") }
+
 // EgressConfig is the file that tells the API server how to reach Pods and nodes.
 func (h Home) EgressConfig() string { return filepath.Join(h.root, "egress.json") }
 
