@@ -144,7 +144,7 @@ func (o *checkOptions) check(ctx context.Context, env *cli.Env, loader *input.Lo
 		if err != nil {
 			return err
 		}
-		views.PrintRemarks(env, planned.Plan.Findings.Mistakes())
+		views.PrintRemarks(env, planned.Review.Findings.Mistakes())
 		if err := errors.Join(planned.Plan.Failed()...); err != nil {
 			return err
 		}

@@ -89,7 +89,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if err != nil {
 		return err
 	}
-	views.PrintRemarks(env, planned.Plan.Findings.Mistakes())
+	views.PrintRemarks(env, planned.Review.Findings.Mistakes())
 	result := planned.Plan
 	list := text.NewExplanationList(nil)
 	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(o.show)) {

@@ -225,7 +225,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 }
 
 // makePlan compares the files with the cluster or with other files.
-func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
+func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Review, error) {
 	if o.against.IsSet() {
 		return env.Loader().Compare(ctx, o.source, o.against, o.selection)
 	}
@@ -241,7 +241,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 	if o.save != "" {
 		command = obstacle.Save
 	}
-	if err := planned.Review(ctx, o.selection, command); err != nil {
+	if err := planned.Judge(ctx, o.selection, command); err != nil {
 		return nil, err
 	}
 	if o.save != "" && len(planned.Plan.Failed()) == 0 {
@@ -250,7 +250,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 		}
 		env.Note("%s", describeSavedPlan(env, planned, o.save))
 	}
-	return planned.Plan, nil
+	return planned.Review, nil
 }
 
 // verdict returns an error with the exit code. An object that couldn't be compared is

@@ -197,7 +197,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 }
 
 // explainDiff describes a diff that isn't simply what the run has written.
-func (o *historyOptions) explainDiff(r history.Revision, changes *plan.Plan) []string {
+func (o *historyOptions) explainDiff(r history.Revision, changes *plan.Review) []string {
 	omitted := r.Counts.Created + r.Counts.Updated
 	for _, object := range changes.Objects {
 		if object.Op == plan.OpCreate || object.Op == plan.OpUpdate {

@@ -40,7 +40,7 @@ func maskURLs(values []string) []string {
 
 // describeSavedPlan says how to go on. It prints no value of a flag, since that may be secret.
 func describeSavedPlan(env *cli.Env, planned *run.ReleasePlan, path string) string {
-	if len(planned.Plan.Obstacles.Failing()) > 0 { // the error has the way on
+	if len(planned.Review.Obstacles.Failing()) > 0 { // the error has the way on
 		return "Saved the plan, but apply would refuse it."
 	}
 	command := []string{"apply", "--plan", path}

@@ -17,7 +17,7 @@ import (
 // savedWith writes a saved plan with the given flags.
 func savedWith(t *testing.T, flags map[string][]string) string {
 	t.Helper()
-	f, err := saved.Make(&plan.Plan{}, saved.Digester{}, saved.About{Created: time.Unix(0, 0), Flags: flags})
+	f, err := saved.Make(plan.NewReview(&plan.Plan{}), saved.Digester{}, saved.About{Created: time.Unix(0, 0), Flags: flags})
 	require.NoError(t, err)
 	path := t.TempDir() + "/plan.json"
 	require.NoError(t, saved.Write(path, f))

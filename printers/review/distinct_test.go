@@ -50,7 +50,7 @@ func compareTexts(t *testing.T, before, after string) *report.Plan {
 		require.NoError(t, err)
 		return set.Objects
 	}
-	return report.New(planner.Against(load(after), load(before), nil, nil), mask.New(nil)).WithRisks()
+	return report.New(plan.NewReview(planner.Against(load(after), load(before), nil, nil)), mask.New(nil)).WithRisks()
 }
 
 func viewChange(t *testing.T, before, after string) string {

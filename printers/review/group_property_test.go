@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -112,7 +113,7 @@ func TestOneMoreChangedLeafAppearsOrIsCounted(t *testing.T) {
 	classes := map[string]int{}
 	for range 100 {
 		next := &release{isNew: true, needleAt: 1 + random.IntN(old.leaves)}
-		r := report.New(planner.Against(next.load(t), before, nil, nil), mask.New(nil))
+		r := report.New(plan.NewReview(planner.Against(next.load(t), before, nil, nil)), mask.New(nil))
 		classes[next.class]++
 		descriptions := releaseSchemas * releaseFields
 		if next.class == "new description" {

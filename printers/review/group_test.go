@@ -44,7 +44,7 @@ func loadChange(t *testing.T, name string) *report.Plan {
 		require.NoError(t, err)
 		return set.Objects
 	}
-	return report.New(planner.Against(load(true), load(false), nil, nil), mask.New(nil))
+	return report.New(plan.NewReview(planner.Against(load(true), load(false), nil, nil)), mask.New(nil))
 }
 
 func show(t testing.TB, view func(*report.Plan, printers.Options) error, columns int, r *report.Plan) string {

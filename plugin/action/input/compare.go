@@ -28,7 +28,7 @@ import (
 // The effects are those of the selected objects.
 func (loader *Loader) Compare(
 	ctx context.Context, s Source, b Baseline, only report.Selection,
-) (_ *plan.Plan, err error) {
+) (_ *plan.Review, err error) {
 	l, err := loader.Load(s)
 	if err != nil {
 		return nil, err
@@ -68,9 +68,11 @@ func (loader *Loader) Compare(
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
 	}
-	selected := report.SelectObjects(dropNamesakes(p), only)
+	selected := report.SelectObjects(dropNamesakes(p.Plan), only)
 	p.Findings.Add(effects.Finder{ComparesFiles: true}.Find(ctx, selected)...)
-	p.FailOn = failon.Default().Then(l.FailOn(nil))
+	judged := *p.Plan
+	judged.FailOn = failon.Default().Then(l.FailOn(nil))
+	p.Plan = &judged
 	p.Operation = "apply"
 	p.Obstacles = obstacle.FindInFindings(p, obstacle.OfflineDiff)
 	return p, nil
@@ -136,7 +138,7 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 }
 
 // compare plans the changes from the baseline's objects to the desired ones.
-func (b *baseline) compare(desired, old side) *plan.Plan {
+func (b *baseline) compare(desired, old side) *plan.Review {
 	var notes []string
 	var pairs planner.Pairs
 	if b.pairing != pairByName {
@@ -155,16 +157,17 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	}
 	newFiles, oldFiles, note := b.compareSecretFiles(desired.secretFiles, old.secretFiles)
 	// If one side masks a value, the other side masks it too.
-	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
+	compared := *pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
 	if !b.hasFiles || (desired.isTazunaFile && old.isTazunaFile) { // the output of build has no hooks
 		for _, hook := range compareHooks(desired, old, pairs) {
-			out.Objects = append(out.Objects, hook)
+			compared.Objects = append(compared.Objects, hook)
 			if !hook.IsRemovedFromFiles() {
 				desired.objects = append(desired.objects, hook.Desired)
 			}
 		}
 	}
+	out := plan.NewReview(&compared)
 	out.Findings.Add(b.listNotes(desired.hasCharts || old.hasCharts)...)
 	out.Findings.AddEach(plan.SeverityInfo, plan.TypeComparison, append(notes, note...))
 	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
@@ -63,7 +65,7 @@ func compareHooks(desired, old side, pairs planner.Pairs) (all []*plan.Object) {
 					i = len(all)
 					all = append(all, o)
 				}
-				all[i].Hook.Events = slices.Compact(append(all[i].Hook.Events, string(event)))
+				all[i] = withEvents(*all[i], string(event))
 			}
 		}
 	}
@@ -71,17 +73,23 @@ func compareHooks(desired, old side, pairs planner.Pairs) (all []*plan.Object) {
 }
 
 // joinChangedEvents lists a hook that gains or loses an event as one update, without a creation or a deletion.
-func joinChangedEvents(all []*plan.Object) (joined []*plan.Object) {
+func joinChangedEvents(all []*plan.Object) []*plan.Object {
+	isShown := sets.New[*plan.Object]()
 	for _, o := range all {
 		i := slices.IndexFunc(all, func(update *plan.Object) bool { return isShownBy(o, update) })
-		switch {
-		case i < 0:
-			joined = append(joined, o)
-		case o.Op == plan.OpCreate:
-			all[i].Hook.Events = append(all[i].Hook.Events, o.Hook.Events...)
+		if i >= 0 {
+			isShown.Insert(o)
+		}
+		if i >= 0 && o.Op == plan.OpCreate {
+			all[i] = withEvents(*all[i], o.Hook.Events...)
 		}
 	}
-	return joined
+	return slice.Reject(all, isShown.Has)
+}
+
+func withEvents(o plan.Object, events ...string) *plan.Object {
+	o.Hook.Events = slices.Compact(slices.Concat(o.Hook.Events, events))
+	return &o
 }
 
 // isShownBy reports whether an update of a hook's events explains its creation or deletion at one event.

@@ -11,10 +11,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/targeting"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // ReadHistory returns the history of a manifest without the hash key. It ignores the Filter.
@@ -39,7 +41,7 @@ func (r *Set) ReadHistories(ctx context.Context) (histories []*history.History, 
 // they are the changes that the revision's own run made.
 func (r *Set) CompareRevisions(
 	ctx context.Context, at state.Address, number, against int,
-) (history.Revision, *plan.Plan, error) {
+) (history.Revision, *plan.Review, error) {
 	h, err := r.source.ReadRevisions(ctx, at, number, against)
 	if err != nil {
 		return history.Revision{}, nil, err
@@ -56,15 +58,14 @@ func (r *Set) CompareRevisions(
 	}
 	before, beforeErr := readBase(base)
 	after, afterErr := h.Objects(number)
-	changes := compareEntries(before, after)
-	changes.Rules = &r.Rules
-	changes.Hide(h.FindInSecrets(before, after))
-	(&plan.SettingsSchemas{Cluster: r.Client}).AddMasking(ctx, changes.Objects)
+	changes := compareEntries(ctx, &plan.SettingsSchemas{Cluster: r.Client}, &r.Rules, h.FindInSecrets(before, after), before, after)
 	return revision, changes, errors.Join(beforeErr, afterErr)
 }
 
 // compareEntries returns the changes between two versions of a record.
-func compareEntries(before, after []state.Entry) *plan.Plan {
+func compareEntries(
+	ctx context.Context, schemas *plan.SettingsSchemas, config *rules.Config, secrets *mask.Secrets, before, after []state.Entry,
+) *plan.Review {
 	versions := map[object.Ref][]state.Entry{}
 	for _, e := range slices.Concat(before, after) {
 		versions[e.Key.Ref()] = append(versions[e.Key.Ref()], e)
@@ -72,8 +73,10 @@ func compareEntries(before, after []state.Entry) *plan.Plan {
 	isUnknown := func(ref object.Ref) bool {
 		return slices.ContainsFunc(versions[ref], func(e state.Entry) bool { return e.Body == nil })
 	}
-	changes := planner.Against(toObjects(after, isUnknown), toObjects(before, isUnknown), nil, nil)
-	for _, o := range changes.Objects {
+	compared := *planner.Against(toObjects(after, isUnknown), toObjects(before, isUnknown), config, secrets)
+	changes := plan.NewReview(&compared)
+	compared.Objects = slice.Map(compared.Objects, func(planned *plan.Object) *plan.Object {
+		o := *planned
 		found := versions[o.Ref]
 		o.Manifest = found[0].Key.Manifest
 		for _, e := range found {
@@ -86,7 +89,8 @@ func compareEntries(before, after []state.Entry) *plan.Plan {
 			changes.Findings.Add(plan.Caution(plan.TypeHistory,
 				"%s: its fields are not shown, because a revision has only its hash", o.Ref).About(o.Ref))
 		}
-	}
+		return new(schemas.WithMasking(ctx, o))
+	})
 	return changes
 }
 

@@ -17,7 +17,7 @@ func TestObjectsWithoutBodiesAreComparedByHash(t *testing.T) {
 		}
 		return e
 	}
-	changes := compareEntries(
+	changes := compareEntries(t.Context(), nil, nil, nil,
 		[]state.Entry{entry("same", "aa", false), entry("changed", "aa", false), entry("deleted", "aa", false)},
 		[]state.Entry{entry("same", "aabb", true), entry("changed", "bb", true)},
 	)

@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -57,17 +58,14 @@ func (a *Adopt) plan(ctx context.Context) error {
 	}
 	policy := a.options.Plan
 	policy.Refresh = true
-	policy.OnlyAdopts = true
-	compared, err := set.compare(ctx, set.preparePlanner(policy), set.manifests)
+	settings := set.preparePlanner(policy)
+	compared, err := set.compare(ctx, settings, planner.Inputs{Manifests: set.manifests, RuleList: listAdoptionRules(set, takeovers)})
 	if err != nil {
 		return err
 	}
-	if compared.Plan.Partial(from.Manifest) {
-		takeovers = nil
-	}
-	releases.AnnounceTakeovers(compared.Plan, takeovers)
-	set.newReleases(nil).CheckFlux(ctx, compared.Plan, takeovers, true)
-	compared.completePlan()
+	takeovers = releases.ListFinished(compared.Plan, takeovers)
+	compared.review.Findings.Add(set.newReleases(nil).CheckFlux(ctx, compared.Plan, takeovers, true)...)
+	compared.addEarlierRemarks()
 	a.takeovers = takeovers
 	a.pendingRun = newPendingRun(compared, a.options, "Apply these changes")
 	return nil

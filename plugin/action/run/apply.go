@@ -62,7 +62,7 @@ func (a Apply) start(ctx context.Context) (*Apply, error) {
 		return nil, err
 	}
 	if a.own.Saved != nil {
-		mismatch, err := a.own.Saved.check(ctx, planned.files, planned.Plan)
+		mismatch, err := a.own.Saved.check(ctx, planned.files, planned.Review)
 		if err != nil && !a.facts.Known.Has(plan.ObstaclePermission) { // which then explains the error
 			return nil, err
 		}
@@ -80,7 +80,7 @@ func (a *Apply) plan(ctx context.Context) (*ReleasePlan, error) {
 	o := a.options
 	saved := a.own.Saved
 	o.Source.FindGenerated = saved != nil
-	o.Plan.DryRunCreatesWithUpdates = true
+	o.checksCreations = true
 	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (a *Apply) propose(ctx context.Context, p *ReleasePlan) {
 			a.addWork(m.Name)
 		}
 	}
-	a.finder.Hooks = p.files.releases().ListHookRuns(p.Plan)
+	a.findEffects = p.findEffects
 	a.facts = p.describeFacts(ctx, a.facts.Command)
 	a.facts.IsAtomic = a.own.Atomic
 	a.isSaved = a.own.Saved != nil

@@ -22,7 +22,7 @@ func (a *Apply) StoreRejection(ctx context.Context) plan.Findings {
 // storeRejection stores the failed revisions. The records in written have a revision of this run already.
 func (a *Apply) storeRejection(ctx context.Context, w *writer, written locks) {
 	guards := []plan.ObstacleType{plan.ObstacleSavedPlan, plan.ObstacleNamespace, plan.ObstacleFailOn, plan.ObstacleWarning}
-	if a.isDryRun || a.IsForbidden() || a.Plan().Obstacles.Failing().Has(guards...) {
+	if a.isDryRun || a.IsForbidden() || a.Review().Obstacles.Failing().Has(guards...) {
 		return
 	}
 	describe := a.current.newDescriber(ctx, "", &w.result.Findings)

@@ -21,7 +21,7 @@ func (a *Apply) adviseOnRest() []string {
 	if a.own.Saved != nil || isSelection || !loaded.File.DescribesProject || !a.isStopped() {
 		return nil
 	}
-	rest := findUnobstructed(a.Plan(), loaded.File.Dependencies())
+	rest := findUnobstructed(a.Review(), loaded.File.Dependencies())
 	if len(rest) == 0 {
 		return nil
 	}
@@ -39,7 +39,7 @@ func (a *Apply) adviseOnRest() []string {
 }
 
 // findUnobstructed returns the changed manifests that have no obstacle, and that come after no manifest with one.
-func findUnobstructed(p *plan.Plan, dependencies map[string][]string) (rest []string) {
+func findUnobstructed(p *plan.Review, dependencies map[string][]string) (rest []string) {
 	obstructed := sets.New[string]()
 	for _, o := range p.Obstacles.Lasting() {
 		if len(o.Manifests) == 0 && len(o.CausedBy) == 0 {
@@ -58,7 +58,7 @@ func findUnobstructed(p *plan.Plan, dependencies map[string][]string) (rest []st
 				obstructed.Insert(name)
 			}
 		}
-		obstructed.Insert(listFollowers(p, graph, obstructed)...)
+		obstructed.Insert(listFollowers(p.Plan, graph, obstructed)...)
 	}
 	changed := p.FindChangedManifests()
 	for _, m := range p.Manifests {

@@ -22,12 +22,12 @@ func TestOnlyManifestsThatComeAfterNoObstacleCanBeApplied(t *testing.T) {
 		"the whole run is refused":  {plan.Obstacle{Outcome: plan.OutcomeStop}, ""},
 		"an obstacle is only named": {plan.Obstacle{Outcome: plan.OutcomeNote}, "db api web docs"},
 	} {
-		p := &plan.Plan{Obstacles: plan.Obstacles{c.obstacle}, Manifests: []plan.Manifest{{Name: "unchanged"}}}
+		p := &plan.Plan{Manifests: []plan.Manifest{{Name: "unchanged"}}}
 		for _, manifest := range strings.Fields("db api web docs") {
 			p.Manifests = append(p.Manifests, plan.Manifest{Name: manifest})
 			p.Objects = append(p.Objects, &plan.Object{Manifest: manifest, Op: plan.OpUpdate, Ref: object.Ref{Kind: "ConfigMap", Name: manifest}})
 		}
-		assert.Equal(t, c.want, strings.Join(findUnobstructed(p, dependencies), " "), name)
+		assert.Equal(t, c.want, strings.Join(findUnobstructed(&plan.Review{Plan: p, Obstacles: plan.Obstacles{c.obstacle}}, dependencies), " "), name)
 	}
 }
 
@@ -45,7 +45,7 @@ func TestManifestThatNeedsAnObjectOfARefusedOneIsNotAdvised(t *testing.T) {
 	p := &plan.Plan{
 		Objects:   []*plan.Object{namespace, inside, giver, newObject("free", "ConfigMap", "other")},
 		Manifests: []plan.Manifest{{Name: "base"}, {Name: "inside"}, {Name: "giver"}, {Name: "free"}},
-		Obstacles: plan.Obstacles{{Outcome: plan.OutcomeStop, Manifests: []string{"base"}}},
 	}
-	assert.Equal(t, []string{"free"}, findUnobstructed(p, nil))
+	obstacles := plan.Obstacles{{Outcome: plan.OutcomeStop, Manifests: []string{"base"}}}
+	assert.Equal(t, []string{"free"}, findUnobstructed(&plan.Review{Plan: p, Obstacles: obstacles}, nil))
 }

@@ -91,7 +91,7 @@ func (compared *objectPlan) isDeployed(ctx context.Context, m plan.Manifest, ear
 		Hidden:           wanted.MaskRules(),
 		DefaultNamespace: m.DefaultNamespace,
 	}
-	again, err := compared.newComparer().Plan(ctx, []planner.Input{input})
+	again, err := compared.compareAgain(ctx, input)
 	if err != nil {
 		return false, err
 	}

@@ -67,7 +67,7 @@ func judgeUndo(outcome apply.Result, isProven bool) string {
 
 // explainUndoFailure returns an error unless all objects of a rollback have succeeded.
 func explainUndoFailure(p *plan.Plan, outcome apply.Result) error {
-	refused := slice.Filter(obstacle.Find(p, obstacle.Facts{IsPartial: true}), plan.Obstacle.IsOfObject)
+	refused := slice.Filter(obstacle.Find(plan.NewReview(p), obstacle.Facts{IsPartial: true}), plan.Obstacle.IsOfObject)
 	if len(refused) > 0 { // the user hasn't seen this plan
 		return appendLines(cmp.Or(judgeOutcome(outcome), errors.New("some objects were refused")), refused.ListReasons(nil))
 	}

@@ -5,16 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // chartHooks runs the hooks of built manifests while their records are locked.
@@ -64,7 +66,7 @@ func (h chartHooks) run(
 func (h chartHooks) restoreShared(
 	ctx context.Context, manifest string, event releases.EventHooks, report func(apply.Event),
 ) error {
-	again := &plan.Plan{}
+	again := plan.Plan{}
 	for _, o := range event.FindSharedObjects(h.tx.compared.Plan, manifest) {
 		if event.Event == helm.PostInstall || event.Event == helm.PostUpgrade || order.PrecedesHooks(o.Ref) {
 			replaced := *o
@@ -81,7 +83,7 @@ func (h chartHooks) restoreShared(
 	}
 	executor := h.writer.newExecutor(h.tx, h.tx.compared)
 	executor.Events = report
-	result, err := executor.Run(ctx, again, graph)
+	result, err := executor.Run(ctx, &again, graph)
 	if err != nil {
 		return err
 	}
@@ -109,13 +111,31 @@ func (set *manifestSet) newHookRunner(manifest string, policy apply.Policy) hook
 	}
 }
 
-// planHookDeletions passes the objects that the policies of hooks would delete through the gate.
-func (compared *objectPlan) planHookDeletions(ctx context.Context, hooked []releases.Hooked) error {
-	newGate := sync.OnceValue(func() deletion.Gate {
-		return compared.result.Planner.NewGate(compared.result.Pods, compared.set.manifests)
-	})
-	policy := apply.Policy{FieldManager: compared.result.Planner.FieldManager}
-	return releases.VisitHooks(hooked, func(manifest, release string, h helm.Hook) error {
-		return compared.set.newHookRunner(manifest, policy).PlanDeletion(ctx, newGate(), compared.Plan, release, h)
-	})
+// announceHooks adds the hooks of charts to the plan.
+func (f *builtFiles) announceHooks(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
+	policy := apply.Policy{FieldManager: d.FieldManager()}
+	return f.releases().AnnounceHooks(d.Plan, func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object {
+		return f.set.newHookRunner(manifest, policy).Compare(ctx, release, h, last)
+	}), nil
+}
+
+// planHookDeletions returns the rule that passes the objects which the policies of hooks would delete through the gate.
+func (set *manifestSet) planHookDeletions(listHooked func(*plan.Plan) []releases.Hooked) planner.Rule {
+	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+		newGate := sync.OnceValue(d.NewGate)
+		policy := apply.Policy{FieldManager: d.FieldManager()}
+		soFar := *d.Plan
+		err := releases.VisitHooks(listHooked(d.Plan), func(manifest, release string, h helm.Hook) error {
+			work, err := set.newHookRunner(manifest, policy).PlanDeletion(ctx, newGate(), &soFar, release, h)
+			soFar.HookDeletions = slices.Concat(soFar.HookDeletions, work.Deletions)
+			decided = append(decided, planner.AddHookWork(work))
+			return err
+		})
+		return decided, err
+	}
+}
+
+// orderStages returns the order of the manifests and their hooks.
+func (f *builtFiles) orderStages(p *plan.Plan) []order.Stage {
+	return toOrder(arrangeStages(f.conn.loaded, stageOptions{hooked: f.releases().ToHook(p), results: f.results}))
 }

@@ -23,27 +23,28 @@ import (
 // This file collects the values that the checks of package preflight take.
 
 // warnAboutMistakes warns about files and flags that the user probably doesn't mean.
-func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) {
-	f.releases().WarnAboutOthers(p)
-	p.Findings.Add(f.releases().DescribeRandomValues()...)
-	p.Findings.Add(input.ListUnusedValues(f.results)...)
-	p.Findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
-	p.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p, f.set.hasher)...)
+func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) plan.Findings {
+	findings := f.releases().WarnAboutOthers(p)
+	findings.Add(f.releases().DescribeRandomValues()...)
+	findings.Add(input.ListUnusedValues(f.results)...)
+	findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
+	findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p, f.set.hasher)...)
 	replaced := preflight.ListReplaced(p)
-	p.Findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
+	findings.Add(preflight.WarnAboutOlderCommit(replaced, f.findOlderHeads(ctx, replaced))...)
 	for _, m := range p.Manifests {
 		if m.Record != nil && (m.Repair.IsNeeded() || p.HasChanges(m.Name)) { // otherwise the files now have the same values
 			excused := slices.Concat(f.listUnsettledOverrides(ctx, m.Record), f.kept.dropped[m.Name])
-			p.Findings.Add(f.compareOverrides(m, excused...).WarnAboutDropped()...)
+			findings.Add(f.compareOverrides(m, excused...).WarnAboutDropped()...)
 		}
 	}
-	p.Findings.Add(namespaces.Warn()...)
+	findings.Add(namespaces.Warn()...)
 
 	hasConflict := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
 	if hasConflict && len(f.set.records) == 0 {
 		f.set.remarks.Add(plan.Note(plan.TypeComparison,
 			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
 	}
+	return findings
 }
 
 // findOlderHeads asks git once about each deployed commit.

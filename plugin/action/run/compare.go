@@ -11,23 +11,22 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// objectPlan is the third stage of a run: the planner's result for a manifestSet. It has no hooks and no effects yet.
+// objectPlan is the third stage of a run: the planner's result for a manifestSet, and its review.
 type objectPlan struct {
 	conn *connection
 	set  *manifestSet
 	Plan *plan.Plan
+	// review collects the findings and the obstacles of Plan.
+	review *plan.Review
 	// result plans single objects of Plan again.
 	result planner.Result
 	// formerOwners are the records outside Plan that lose an object to it.
 	formerOwners []*state.Record
 }
 
-// preparePlanner returns the planner that every type of run uses. The caller may add checks to it.
+// preparePlanner returns the planner that every type of run uses.
 func (set *manifestSet) preparePlanner(policy planner.Policy) planner.Planner {
 	policy.Rules = set.rules
-	policy.HandsOver = true
-	policy.DeletesGovernorsFirst = true
-	policy.IsPreview = set.conn.store.IsPreview
 	if policy.Prune && policy.ChangeNamespace {
 		set.includeUnclearEntries()
 	}
@@ -39,10 +38,9 @@ func (set *manifestSet) preparePlanner(policy planner.Policy) planner.Planner {
 		ToolVersion: set.conn.loader.Version,
 		Claims:      set.readClaims(),
 		Settings:    set.conn.settings,
+		IsPreview:   set.conn.store.IsPreview,
+		Shell:       set.conn.lookup.Commands(),
 		Commands:    set.conn.listCommands(),
-	}
-	if policy.Restores { // it restores what it can
-		settings.FindHeldBack = set.conn.findHeldBack
 	}
 	if set.conn.loader.NewClaimsPreview != nil {
 		settings.PreviewClaims = set.conn.loader.NewClaimsPreview(set.conn.loaded.Defaults())
@@ -72,50 +70,47 @@ func (conn *connection) findHeldBack(
 	return effects.Finder{Cluster: conn.client, Pods: live}.FindHeldBack(ctx, p)
 }
 
-// compare plans the objects of the inputs, and the work on their records.
-func (set *manifestSet) compare(
-	ctx context.Context, settings planner.Planner, inputs []planner.Input,
-) (*objectPlan, error) {
-	if err := set.conn.checkRecordNamespace(ctx, inputs); err != nil {
+// compare plans the objects of the inputs, and the work on their records. It starts the review.
+func (set *manifestSet) compare(ctx context.Context, settings planner.Planner, inputs planner.Inputs) (*objectPlan, error) {
+	if err := set.conn.checkRecordNamespace(ctx, inputs.Manifests); err != nil {
 		return nil, err
-	}
-	if settings.Prune && settings.PruneProtected && !settings.Restores {
-		withSecrets, err := set.conn.addKeptSecrets(ctx, inputs)
-		if err != nil {
-			return nil, err
-		}
-		inputs = withSecrets
 	}
 	result, err := settings.Plan(ctx, inputs)
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.Commands = set.conn.lookup.Commands()
-	wantsPruning := settings.Prune || settings.Unpruned.Reason != ""
-	set.conn.announceStrays(result.Plan, wantsPruning)
-	announceKilledRenames(result.Plan)
-	owners, err := set.readFormerOwners(ctx, result.Plan)
+	compared := set.newObjectPlan(result)
+	compared.formerOwners, err = set.readFormerOwners(ctx, result.Plan)
 	if err != nil {
 		return nil, err
 	}
-	warnAboutFreezes(result.Plan, owners)
-	return &objectPlan{conn: set.conn, set: set, Plan: result.Plan, result: *result, formerOwners: owners}, ctx.Err()
+	compared.review.Findings.Add(warnAboutFreezes(result.Plan, compared.formerOwners)...)
+	return compared, ctx.Err()
 }
 
-// completePlan gives the plan the remarks and the secret values that the workspace has collected.
-func (compared *objectPlan) completePlan() {
-	compared.Plan.Hide(compared.set.liveSecrets)
-	compared.Plan.PrependFindings(slices.Concat(compared.conn.loader.Findings, compared.set.remarks))
-	narrowIgnoredAnnotations(compared.Plan)
+func (set *manifestSet) newObjectPlan(result *planner.Result) *objectPlan {
+	return &objectPlan{conn: set.conn, set: set, Plan: result.Plan, review: plan.NewReview(result.Plan), result: *result}
+}
+
+// addEarlierRemarks gives the review the remarks of the build and of the records.
+func (compared *objectPlan) addEarlierRemarks() {
+	earlier := slices.Concat(compared.conn.loader.Findings, compared.set.remarks)
+	compared.review.PrependFindings(narrowIgnoredAnnotations(earlier, compared.Plan))
+}
+
+// hideSecrets masks the secret values that the run has found in the cluster.
+func (set *manifestSet) hideSecrets(context.Context, *planner.Draft) (planner.Decision, error) {
+	return planner.Decision{planner.Hide(set.liveSecrets)}, nil
 }
 
 // announceKilledRenames plans to finish the renames that an earlier run has begun.
-func announceKilledRenames(p *plan.Plan) {
-	for i, m := range p.Manifests {
+func announceKilledRenames(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	for _, m := range d.Plan.Manifests {
 		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
-			p.Manifests[i].Repair = plan.Repair{Reason: "renamed from " + m.Record.OldCopy.Manifest}
+			decided = append(decided, planner.Repair(m.Name, "renamed from "+m.Record.OldCopy.Manifest))
 		}
 	}
+	return decided, nil
 }
 
 // executorPlanner is the apply.Planner of a run.

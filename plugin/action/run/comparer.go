@@ -1,25 +1,27 @@
 package run
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+)
 
 // newRestoringPolicy returns the policy for comparing earlier objects with the cluster.
 func (compared *objectPlan) newRestoringPolicy() planner.Policy {
 	policy := compared.conn.undo.Plan
 	policy.Refresh = true
-	policy.Restores = true
 	policy.RestartsStale = compared.result.Planner.RestartsStale
 	policy.RecreateRuns = compared.result.Planner.RecreateRuns
 	return policy
 }
 
-// newComparer returns a planner that only tells which objects differ from the cluster.
-func (compared *objectPlan) newComparer() planner.Planner {
+// compareAgain only tells which earlier objects differ from the cluster.
+func (compared *objectPlan) compareAgain(ctx context.Context, manifests ...planner.Input) (*planner.Result, error) {
 	used := compared.result.Planner
 	policy := compared.newRestoringPolicy()
 	policy.Rules = used.Rules
 	policy.RemoveAdded = used.RemoveAdded
 	policy.RestartsStale = nil
-	policy.IsPreview = used.IsPreview
 	return planner.Planner{
 		Cluster:     used.Cluster,
 		Policy:      policy,
@@ -27,5 +29,6 @@ func (compared *objectPlan) newComparer() planner.Planner {
 		Masker:      used.Masker,
 		ToolVersion: used.ToolVersion,
 		Settings:    used.Settings,
-	}
+		IsPreview:   used.IsPreview,
+	}.Plan(ctx, planner.Inputs{Manifests: manifests, RuleList: planner.RollbackRules()})
 }

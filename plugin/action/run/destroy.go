@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
@@ -76,15 +75,16 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	compared, err := planDeletions(ctx, set, d.options.Plan)
+	compared, err := planDeletions(ctx, set, d.options.Plan, hooks)
 	if err != nil {
 		return err
 	}
-	if err := hooks.addToPlan(ctx, compared); err != nil {
+	findings, err := hooks.review(compared)
+	if err != nil {
 		return err
 	}
-	order.CheckStages(compared.Plan, toOrder(arrangeStages(loaded, stageOptions{})))
-	compared.completePlan()
+	compared.review.Findings.Add(findings...)
+	compared.addEarlierRemarks()
 	d.charts = hooks.charts
 	d.unrecorded = unrecorded
 	d.propose(compared)
@@ -93,9 +93,8 @@ func (d *Destroy) plan(ctx context.Context) error {
 }
 
 // planDeletions plans to delete the recorded objects, and the claims that belong to deleted StatefulSets.
-func planDeletions(ctx context.Context, set *manifestSet, policy planner.Policy) (*objectPlan, error) {
+func planDeletions(ctx context.Context, set *manifestSet, policy planner.Policy, hooks deletionHooks) (*objectPlan, error) {
 	policy.Prune = true
-	policy.Destroys = true
 	policy.Refresh = true
 	owners, err := addOwnedClaims(ctx, set)
 	if err != nil {
@@ -105,22 +104,30 @@ func planDeletions(ctx context.Context, set *manifestSet, policy planner.Policy)
 	if len(set.manifests) > 0 { // each deletion needs the other records
 		defer settings.Claims.ReadAhead(ctx)()
 	}
-	compared, err := set.compare(ctx, settings, set.manifests)
-	if err != nil {
-		return nil, err
+	for {
+		manifests, err := set.conn.addKeptSecrets(ctx, policy, set.manifests)
+		if err != nil {
+			return nil, err
+		}
+		compared, err := set.compare(ctx, settings, planner.Inputs{Manifests: manifests, RuleList: hooks.listRules(set, owners)})
+		if !errors.Is(err, errOtherInputs) {
+			return compared, err
+		}
 	}
-	hasDropped := owners.dropKeptClaims(set.manifests, compared.Plan)
-	if !hasDropped {
-		return compared, nil
-	}
-	return set.compare(ctx, settings, set.manifests)
+}
+
+// markDestroyed tells the left-over objects that no file has dropped them.
+func markDestroyed(_ context.Context, d *planner.Draft) (planner.Decision, error) {
+	return planner.Decision{planner.SetLeftover(slice.Map(d.Plan.Leftover, func(l plan.Leftover) plan.Leftover {
+		l.Destroy = true
+		return l
+	}))}, nil
 }
 
 // propose makes a plan the current one. The run also deletes a record whose objects are all missing.
 func (d *Destroy) propose(compared *objectPlan) {
 	const question = "Destroy these objects"
 	d.pendingRun = newPendingRun(compared, d.options, question)
-	d.endErr = checkRemaining(compared.Plan)
 	for _, m := range compared.Plan.Manifests {
 		if removesRecord(compared, m) {
 			d.addWork(m.Name)
@@ -136,6 +143,14 @@ func (d *Destroy) planAgain(ctx context.Context, w *writer, changed *records.Cha
 		return nil, err
 	}
 	return &d.pendingRun, w.acceptSecondPlan(ctx, &d.pendingRun, changed, hasShownChanges(shown, d.Plan(), changed))
+}
+
+// Obstacle implements Run. A dry run also reports the objects that would stay.
+func (d *Destroy) Obstacle() error {
+	if err := d.pendingRun.Obstacle(); err != nil || !d.isDryRun {
+		return err
+	}
+	return checkRemaining(d.Plan())
 }
 
 // Execute implements Run.

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // claimOwners maps the claims that a destroy deletes to their StatefulSets.
@@ -111,20 +112,19 @@ func listClaims(
 	}), err
 }
 
-// dropKeptClaims removes the claims whose StatefulSet the plan doesn't delete from the inputs. It
-// reports whether there were any.
-func (owners claimOwners) dropKeptClaims(inputs []planner.Input, p *plan.Plan) (hasDropped bool) {
-	isKept := func(claim planner.Former) bool {
-		owner := owners[claim.Entry.Key.Ref()]
-		return !slices.ContainsFunc(p.Objects, func(o *plan.Object) bool {
-			return o.Ref == owner && o.Op == plan.OpDelete
-		})
-	}
-	for i, in := range inputs {
-		if slices.ContainsFunc(in.Former, isKept) {
-			inputs[i].Former = slices.DeleteFunc(in.Former, isKept)
-			hasDropped = true
+// dropKeptClaims returns the rule that removes the claims whose StatefulSet the plan doesn't delete from the inputs.
+func (owners claimOwners) dropKeptClaims(inputs []planner.Input) planner.Rule {
+	return func(_ context.Context, d *planner.Draft) (_ planner.Decision, err error) {
+		isKept := func(claim planner.Former) bool {
+			owner := owners[claim.Entry.Key.Ref()]
+			return !slices.ContainsFunc(d.Plan.Objects, func(o *plan.Object) bool { return o.Ref == owner && o.Op == plan.OpDelete })
 		}
+		for i, in := range inputs {
+			if slices.ContainsFunc(in.Former, isKept) {
+				inputs[i].Former = slice.Reject(in.Former, isKept)
+				err = errOtherInputs
+			}
+		}
+		return nil, err
 	}
-	return hasDropped
 }

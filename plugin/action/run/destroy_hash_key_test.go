@@ -35,7 +35,7 @@ func TestChangedDeletionHooksStopADestroyThatFailedToReadTheHashKey(t *testing.T
 			charts:    []builder.Result{{Manifest: "m", Releases: []builder.Release{{Name: "db"}}}},
 			installed: map[string][]history.Revision{"m": {{}}},
 		}
-		err := hooks.checkUnchanged(p, "m")
+		_, err := hooks.checkUnchanged(p, "m")
 		assert.Equal(t, c.stops, err != nil, name)
 	}
 }

@@ -172,31 +172,28 @@ func parseRecordedImages(r history.Revision) (override.Images, error) {
 	return override.ParseImages(arguments)
 }
 
-// addToPlan announces the hooks that run, or refuses them.
-func (h deletionHooks) addToPlan(ctx context.Context, compared *objectPlan) error {
-	charts := compared.set.newReleases(h.charts)
+// review names the hooks that run, or refuses them.
+func (h deletionHooks) review(compared *objectPlan) (findings plan.Findings, _ error) {
 	for _, r := range h.charts {
-		if err := compared.planHookDeletions(ctx, charts.ToDestroy(compared.Plan, r.Manifest)); err != nil {
-			return err
+		changed, err := h.checkUnchanged(compared, r.Manifest)
+		if err != nil {
+			return nil, err
 		}
-		if err := h.checkUnchanged(compared, r.Manifest); err != nil {
-			return err
-		}
+		findings.Add(changed...)
 	}
-	charts.AnnounceDeletionHooks(compared.Plan)
-	return nil
+	return append(findings, compared.set.newReleases(h.charts).AnnounceDeletionHooks(compared.Plan)...), nil
 }
 
 // checkUnchanged refuses hooks that differ from the installed ones, if the run lacks or changes a recorded value.
 // Other differences, such as a newer chart, give a warning.
-func (h deletionHooks) checkUnchanged(compared *objectPlan, manifest string) error {
+func (h deletionHooks) checkUnchanged(compared *objectPlan, manifest string) (plan.Findings, error) {
 	changed := compared.set.newReleases(h.charts).ListChangedDeletionHooks(compared.Plan, manifest)
 	if len(changed) == 0 {
-		return nil
+		return nil, nil
 	}
 	_, err := compared.conn.hashKey()
 	if isFailedRequest(err) { // a changed value would pass by its name
-		return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
+		return nil, fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
 			manifest, err)
 	}
 	text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
@@ -204,12 +201,11 @@ func (h deletionHooks) checkUnchanged(compared *objectPlan, manifest string) err
 	given := compared.conn.loaded.Overrides.Items()
 	for _, revision := range h.installed[manifest] {
 		if len(listUnmatchedOverrides(revision.Overrides, given, compared.set.hasher.Key)) == 0 {
-			compared.Plan.Findings.Add(plan.Caution(plan.TypeHook, "%s. They run as the chart renders them now", text))
-			return nil
+			return plan.Findings{plan.Caution(plan.TypeHook, "%s. They run as the chart renders them now", text)}, nil
 		}
 	}
 	unmatched := listUnmatchedOverrides(h.installed[manifest][0].Overrides, given, compared.set.hasher.Key)
-	return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
+	return nil, host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
 		"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(unmatched, maxOverridesInText))
 }
 

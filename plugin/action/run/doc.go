@@ -19,13 +19,14 @@
 //
 //	connection ─► manifestSet ─► objectPlan ─► pendingRun ─► writer ─► transaction
 //	                   │             │
-//	               builtFiles ─► ReleasePlan          (only for diff and apply)
+//	               builtFiles ─► releaseInputs ─► ReleasePlan          (only for diff and apply)
 //
 //	connection    the client, the loaded file, and the address of each record   manifest_set.go
 //	manifestSet   the records and the desired objects of one plan               manifest_set.go
 //	builtFiles    the facts of the build that has rendered those objects        prepare.go
-//	objectPlan    the planner's verdict on each object                          compare.go
-//	ReleasePlan   the hooks, the takeovers from Helm, and the warnings          plan.go
+//	releaseInputs all that the planner needs, with the takeovers from Helm      release_inputs.go
+//	objectPlan    the planner's result for a list of rules, and its review      compare.go, rule_lists.go
+//	ReleasePlan   the same with the warnings about the user's files             plan.go
 //	pendingRun    the effects, and the obstacles of package obstacle            pending_run.go, obstacles.go
 //	              the caller shows Run.Plan, and asks Run.Question
 //	writer        locks the records, and writes the objects                     writer.go, locks.go

@@ -41,32 +41,31 @@ func (conn *connection) newPreviewTest() func(context.Context, string) bool {
 	}
 }
 
-// addEffects gives a plan the effects of its selected part.
-func (compared *objectPlan) addEffects(ctx context.Context, finder effects.Finder, selected *plan.Plan) error {
-	find := finder.Find
-	if compared.result.Planner.IsWhole {
-		find = finder.FindInWhole
+// effectSearch finds the effects of a plan, or of its selected part.
+type effectSearch func(ctx context.Context, selected *plan.Plan) plan.Findings
+
+// findEffects is the effectSearch of a run that applies what it can.
+func findEffects(finder effects.Finder) effectSearch {
+	return func(ctx context.Context, selected *plan.Plan) plan.Findings {
+		return append(finder.Find(ctx, selected), effects.CheckAnnotations(selected)...)
 	}
-	whole := compared.Plan
-	whole.Findings = append(whole.Findings.Remarks(), find(ctx, selected)...)
-	whole.Findings.Add(effects.CheckAnnotations(selected)...)
-	if compared.guardsHandEdits() {
-		whole.Findings.Add(preflight.WarnAboutSecretLosses(selected)...)
-		whole.Findings.Add(preflight.WarnAboutHandEdits(selected)...)
-	}
-	return ctx.Err()
 }
 
-// guardsHandEdits reports whether the run applies the user's files, without --force-conflicts.
-func (compared *objectPlan) guardsHandEdits() bool {
-	policy := compared.result.Planner.Policy
-	return policy.IsWhole && !policy.ForceConflicts && !compared.conn.loaded.File.IsBuiltIn
-}
-
-// findEffects adds the effects of a run that only applies the selected objects.
-func (p *ReleasePlan) findEffects(ctx context.Context, only report.Selection) error {
-	selected := report.SelectObjects(p.Plan, only)
+// findEffects is the effectSearch of diff and apply, which write all or nothing. It also guards edits by hand.
+func (p *ReleasePlan) findEffects(ctx context.Context, selected *plan.Plan) plan.Findings {
 	finder := p.compared.newFinder()
 	finder.Hooks = p.files.releases().ListHookRuns(selected)
-	return p.compared.addEffects(ctx, finder, selected)
+	found := append(finder.FindInWhole(ctx, selected), effects.CheckAnnotations(selected)...)
+	if p.inputs.settings.ForceConflicts || p.files.conn.loaded.File.IsBuiltIn {
+		return found
+	}
+	return slices.Concat(found, preflight.WarnAboutSecretLosses(selected), preflight.WarnAboutHandEdits(selected))
+}
+
+// addEffects gives the review the effects of the selected objects. It returns the review of those objects.
+func (compared *objectPlan) addEffects(ctx context.Context, search effectSearch, only report.Selection) (*plan.Review, error) {
+	review := compared.review
+	selected := report.SelectObjects(compared.Plan, only)
+	review.Findings = append(review.Findings.Remarks(), search(ctx, selected)...)
+	return review.WithPlan(selected), ctx.Err()
 }

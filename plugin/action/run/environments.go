@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -17,8 +16,8 @@ import (
 
 // announceStrays adds the records that an environment continues to a plan. It warns about the others at
 // the first run of an environment, and if the run prunes.
-func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
-	for i, m := range current.Manifests {
+func (conn *connection) announceStrays(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	for _, m := range d.Plan.Manifests {
 		rec := m.Record
 		if rec == nil || rec.Qualifier == "" || conn.targets[m.Name].IsInstallation {
 			continue
@@ -27,13 +26,16 @@ func (conn *connection) announceStrays(current *plan.Plan, prunes bool) {
 		if continues {
 			reason := fmt.Sprintf("environment %s continues the record %s",
 				rec.Qualifier, records.DescribeStray(former))
-			current.Manifests[i].Repair = plan.Repair{Reason: reason}
-			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, reason).In(m.Name))
+			note := plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, reason).In(m.Name)
+			decided = append(decided, planner.Repair(m.Name, reason), planner.Remark(note))
 		}
-		if continues || prunes || !rec.Exists {
-			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
+		if continues || d.WantsPruning() || !rec.Exists {
+			var cautions plan.Findings
+			cautions.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
+			decided = append(decided, planner.Remark(cautions...))
 		}
 	}
+	return decided, nil
 }
 
 // includeUnclearEntries implements --change-namespace for entries that may belong to another environment.
@@ -48,28 +50,28 @@ func (set *manifestSet) includeUnclearEntries() {
 
 // confinePreviewHooks refuses a hook of a preview that would replace the hook of another environment. No record
 // lists hooks, so only a name that contains the preview's name shows that a live hook is its own.
-func confinePreviewHooks(ctx context.Context, compared *objectPlan, charts releases.Set) error {
-	bounds := compared.result.Planner.Preview
+func (f *builtFiles) confinePreviewHooks(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	bounds := f.preview
 	if len(bounds.Hosts) == 0 {
-		return nil
+		return nil, nil
 	}
-	hooks := plan.IndexHooks(charts.ListHookRuns(compared.Plan))
+	hooks := plan.IndexHooks(f.releases().ListHookRuns(d.Plan))
 	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
 		environment := bounds.Hosts[ref.Namespace]
 		if environment == "" || ref.Namespace == bounds.Own {
 			continue
 		}
-		live, err := compared.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
+		live, err := f.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if len(live) > 0 && !strings.Contains(ref.Name, compared.conn.loaded.File.Environment.Name) {
-			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
+		if len(live) > 0 && !strings.Contains(ref.Name, f.conn.loaded.File.Environment.Name) {
+			return nil, host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
 				ref, environment, planner.PreviewAdvice)
 		}
-		compared.Plan.Findings.Add(plan.Caution(plan.TypeHook,
+		decided = append(decided, planner.Remark(plan.Caution(plan.TypeHook,
 			"%s: the preview runs this hook in the namespace of environment %s",
-			ref, environment).About(ref))
+			ref, environment).About(ref)))
 	}
-	return nil
+	return decided, nil
 }

@@ -54,8 +54,7 @@ func (compared *objectPlan) createHashKey(ctx context.Context) error {
 	}
 	compared.set.hasher.Key = key
 	compared.set.hasher.IsKeyLost = false
-	compared.result.Planner.Hasher = compared.set.hasher
-	return compared.Plan.Rehash(compared.set.hasher)
+	return compared.result.UseHasher(compared.set.hasher)
 }
 
 // ensureHashKeyForFiles also creates the key for the hashes of hooks, of overrides and of Helm's values. A run can

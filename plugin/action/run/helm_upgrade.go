@@ -56,7 +56,7 @@ type helmPrediction struct {
 }
 
 // Predict has all steps to the plan of what Helm would do. It writes nothing. only selects the objects for the effects.
-func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only report.Selection) (*plan.Plan, error) {
+func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only report.Selection) (*plan.Review, error) {
 	h, err := u.open(ctx, loader)
 	if err != nil {
 		return nil, err
@@ -75,25 +75,27 @@ func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only rep
 	if err != nil {
 		return nil, err
 	}
-	h.showHooks(ctx, compared.Plan)
-	h.addHookDeletions(ctx, compared)
-	if err := h.addFailures(ctx, compared); err != nil {
+	failures, err := h.findFailures(ctx, compared.Plan)
+	if err != nil {
 		return nil, err
 	}
-	h.addRemarks(compared.Plan)
-	if err := h.warnAboutGeneratedValues(ctx, compared.Plan); err != nil {
+	generated, err := h.warnAboutGeneratedValues(ctx, compared.Plan)
+	if err != nil {
 		return nil, err
 	}
-	h.hideEditedSecrets(compared.Plan)
-	compared.completePlan()
+	compared.review.Findings.Add(slices.Concat(failures, h.listRemarks(compared.Plan), generated)...)
+	h.set.remarks.Add(preflight.ListBuildWarnings(h.result)...)
+	compared.addEarlierRemarks()
+
 	finder := compared.newFinder()
 	finder.Hooks = h.hooks.Runs
 	finder.HelmRelease = h.key
-	if err := compared.addEffects(ctx, finder, report.SelectObjects(compared.Plan, only)); err != nil {
+	selected, err := compared.addEffects(ctx, findEffects(finder), only)
+	if err != nil {
 		return nil, err
 	}
-	compared.Plan.Obstacles = obstacle.FindInFindings(report.SelectObjects(compared.Plan, only), obstacle.Diff)
-	return compared.Plan, nil
+	compared.review.Obstacles = obstacle.FindInFindings(selected, obstacle.Diff)
+	return compared.review, nil
 }
 
 func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPrediction, error) {
@@ -204,7 +206,7 @@ func (h *helmPrediction) newPlanner(upgrade planner.HelmUpgrade, user planner.Po
 	policy := planner.NewHelmPolicy(upgrade, user)
 	policy.Rules = h.set.rules
 	policy.FailOn = h.conn.loaded.FailOn(policy.FailOn)
-	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.set.liveSecrets}, Masker: h.conn.loader.Masker(false)}
+	return planner.Planner{Cluster: h.conn.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.set.liveSecrets}, Masker: h.conn.loader.Masker(false), Shell: h.conn.lookup.Commands()}
 }
 
 func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*objectPlan, error) {
@@ -217,12 +219,15 @@ func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Po
 	slices.SortFunc(entries, func(a, b state.Entry) int { return state.CompareKeys(a.Key, b.Key) })
 	user.ForceConflicts = user.ForceConflicts || h.last.IsOfFlux
 	in := planner.Input{Objects: h.markObjects(), Record: state.RecordOf("", entries), DefaultNamespace: h.key.Namespace}
-	result, err := h.newPlanner(upgrade, user).Plan(ctx, []planner.Input{in})
+	result, err := h.newPlanner(upgrade, user).Plan(ctx, planner.Inputs{
+		Manifests:          []planner.Input{in},
+		RuleList:           h.listRules(upgrade),
+		CreatableNamespace: h.key.Namespace, // Helm can't install it from the chart
+	})
 	if err != nil {
 		return nil, err
 	}
-	result.Plan.Commands = h.conn.lookup.Commands()
-	return &objectPlan{conn: h.conn, set: h.set, Plan: result.Plan, result: *result}, nil
+	return h.set.newObjectPlan(result), nil
 }
 
 // markObjects returns the objects as Helm sends them. crds/ and a created Namespace aren't part of the release.
@@ -241,7 +246,7 @@ func (h *helmPrediction) isFromCRDs(o object.Object) bool {
 }
 
 // warnAboutGeneratedValues checks the Secrets that Helm writes. Our rules have no effect on them.
-func (h *helmPrediction) warnAboutGeneratedValues(ctx context.Context, p *plan.Plan) error {
+func (h *helmPrediction) warnAboutGeneratedValues(ctx context.Context, p *plan.Plan) (all plan.Findings, _ error) {
 	var writes []releases.SecretWrite
 	for _, o := range p.Objects {
 		if o.Op.Writes() && object.IsSecret(o.Request.Send) {
@@ -256,47 +261,48 @@ func (h *helmPrediction) warnAboutGeneratedValues(ctx context.Context, p *plan.P
 	for _, write := range writes {
 		_, findings, err := write.Check(ctx, h.result.SecretGenerators)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		p.Findings.Add(findings...)
+		all.Add(findings...)
 	}
-	return nil
+	return all, nil
 }
 
 // hideEditedSecrets hides the values of the live Secrets, which no revision has after a rotation by hand.
-func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
+func (h *helmPrediction) hideEditedSecrets(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
 	live := slices.Collect(maps.Values(h.hooks.Live))
-	for _, o := range p.Objects {
+	for _, o := range d.Plan.Objects {
 		live = append(live, o.Live)
 	}
 	h.set.hideLiveSecrets(h.conn.loader.Masker(false).With(live...).Secrets())
+	return h.set.hideSecrets(ctx, d)
 }
 
-func (h *helmPrediction) addRemarks(p *plan.Plan) {
+func (h *helmPrediction) listRemarks(p *plan.Plan) (findings plan.Findings) {
 	results := []builder.Result{h.result}
-	h.set.remarks.Add(preflight.ListBuildWarnings(h.result)...)
-	p.Findings.Add(preflight.WarnAboutLostObjects(p, results)...)
-	p.Findings.Add(input.ListUnusedValues(results)...)
+	findings.Add(preflight.WarnAboutLostObjects(p, results)...)
+	findings.Add(input.ListUnusedValues(results)...)
 	isTracked := func(o *plan.Object) bool { return fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != "" }
 	switch {
 	case len(h.revisions) == 0 && slices.ContainsFunc(p.Objects, isTracked):
-		p.Findings.Add(plan.Caution(plan.TypeHelmRelease,
+		findings.Add(plan.Caution(plan.TypeHelmRelease,
 			"Helm doesn't list release %s, and this plugin has taken over its objects: use plain diff, without --from helm", h.key.Name))
 	case len(h.revisions) == 0:
-		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
+		findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
 	}
 	if next := h.result.Releases[0]; next.SkipsCRDs && len(h.revisions) > 0 && next.Chart.Version != h.first.Chart.Version {
-		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "Helm doesn't upgrade the CRDs in the chart's crds/ folder, so they aren't compared"))
+		findings.Add(plan.Note(plan.TypeHelmRelease, "Helm doesn't upgrade the CRDs in the chart's crds/ folder, so they aren't compared"))
 	}
 	if key := h.release.DecisiveNull; key != "" {
-		p.Findings.Add(plan.NotChecked(plan.TypeHelmRelease,
+		findings.Add(plan.NotChecked(plan.TypeHelmRelease,
 			"not checked: what Helm 3 renders for release %s. This diff follows Helm 4, which treats the null at %s differently", h.key.Name, key))
 	}
 	switch {
 	case h.last.IsOfFlux:
-		p.Findings.Add(plan.Note(plan.TypeHelmRelease,
+		findings.Add(plan.Note(plan.TypeHelmRelease,
 			"%s owns release %s, so the diff shows an upgrade by Flux. Flux would undo one with Helm", h.last.Controller, h.key.Name))
 	case h.last.Controller.Exists:
-		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "%s owns release %s, and would undo an upgrade with Helm", h.last.Controller, h.key.Name))
+		findings.Add(plan.Note(plan.TypeHelmRelease, "%s owns release %s, and would undo an upgrade with Helm", h.last.Controller, h.key.Name))
 	}
+	return findings
 }

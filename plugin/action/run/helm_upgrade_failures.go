@@ -18,31 +18,32 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// addFailures adds the reasons why Helm will fail to the plan, in the order in which Helm meets them.
-func (h *helmPrediction) addFailures(ctx context.Context, compared *objectPlan) error {
+// findFailures returns the reasons why Helm will fail, in the order in which Helm meets them.
+func (h *helmPrediction) findFailures(ctx context.Context, p *plan.Plan) (plan.Findings, error) {
 	version, err := h.conn.client.KnownServerVersion(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	ofHooks, err := h.checkObstacles(ctx, compared.Plan)
+	ofHooks, notes, err := h.checkObstacles(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	mayBeDeleted := func(o *plan.Object) bool {
 		isReplacedEarly := slices.ContainsFunc(h.hooks.Runs, func(run plan.HookRun) bool { return run.Ref == o.Ref && run.IsEarly() })
 		return (isReplacedEarly && h.course.Destroyed.Has(o.Ref)) || h.release.MayHookDelete(h.result.Objects, o)
 	}
+	ofAPIs, unreadAPIs := h.checkAPIs(ctx)
+	ofNamespace, unreadNamespace := h.checkNamespace(ctx)
 	failures := slices.Concat(
 		helmcheck.CheckPending(h.key.Name, h.last, h.conn.loader.Clock.Now()),
 		helmcheck.CheckKubeVersion(h.release.Chart, version.GitVersion),
-		h.checkAPIs(ctx, compared.Plan),
-		h.checkNamespace(ctx, compared.Plan),
+		ofAPIs,
+		ofNamespace,
 		ofHooks,
-		helmcheck.CheckObjects(compared.Plan.Objects, mayBeDeleted),
+		helmcheck.CheckObjects(p.Objects, mayBeDeleted),
 	)
-	compared.Plan.Findings.Add(helmcheck.Describe(failures, h.last.Controller)...)
-	compared.Plan.Findings.Add(helmcheck.NoteUnverified(compared.Plan.Objects)...)
-	return ctx.Err()
+	described := helmcheck.Describe(failures, h.last.Controller)
+	return slices.Concat(notes, unreadAPIs, unreadNamespace, described, helmcheck.NoteUnverified(p.Objects)), ctx.Err()
 }
 
 // newUncheckedFailure reports a question that a read couldn't answer.
@@ -52,7 +53,7 @@ func newUncheckedFailure(question string, readErr error) plan.Finding {
 	return f
 }
 
-func (h *helmPrediction) checkAPIs(ctx context.Context, p *plan.Plan) []helmcheck.Failure {
+func (h *helmPrediction) checkAPIs(ctx context.Context) (_ []helmcheck.Failure, unread plan.Findings) {
 	manifests := helmcheck.Manifests{
 		Stored:   h.deployed,
 		Rendered: slice.Reject(h.result.Objects, h.isFromCRDs),
@@ -66,30 +67,30 @@ func (h *helmPrediction) checkAPIs(ctx context.Context, p *plan.Plan) []helmchec
 		case plan.IsUnserved(err):
 			unserved.Insert(kind)
 		case err != nil:
-			p.Findings.Add(newUncheckedFailure("whether the cluster serves "+kind.GroupVersion().String(), err))
+			unread.Add(newUncheckedFailure("whether the cluster serves "+kind.GroupVersion().String(), err))
 		}
 	}
-	return manifests.CheckAPIs(unserved)
+	return manifests.CheckAPIs(unserved), unread
 }
 
 // checkNamespace reports the missing namespace of an installation. Without the permission to read it, only the dry
 // runs of its objects can tell.
-func (h *helmPrediction) checkNamespace(ctx context.Context, p *plan.Plan) []helmcheck.Failure {
+func (h *helmPrediction) checkNamespace(ctx context.Context) (_ []helmcheck.Failure, unread plan.Findings) {
 	if len(h.revisions) > 0 || h.conn.loaded.Source.CreateNamespace {
-		return nil
+		return nil, unread
 	}
 	found, err := h.conn.client.Lookup(ctx, "v1", kinds.Namespace.Kind, "", h.key.Namespace)
 	if cluster.IsFailedRead(err) {
-		p.Findings.Add(newUncheckedFailure("whether namespace "+h.key.Namespace+" exists", err))
+		unread.Add(newUncheckedFailure("whether namespace "+h.key.Namespace+" exists", err))
 	}
 	if err != nil || len(found) > 0 {
-		return nil
+		return nil, unread
 	}
-	return []helmcheck.Failure{helmcheck.DescribeMissingNamespace(h.key.Namespace)}
+	return []helmcheck.Failure{helmcheck.DescribeMissingNamespace(h.key.Namespace)}, nil
 }
 
-// checkObstacles judges the objects in the way of hooks. It adds a note to the plan for those that don't stop Helm.
-func (h *helmPrediction) checkObstacles(ctx context.Context, p *plan.Plan) (failures []helmcheck.Failure, err error) {
+// checkObstacles judges the objects in the way of hooks. It returns a note for those that don't stop Helm.
+func (h *helmPrediction) checkObstacles(ctx context.Context) (failures []helmcheck.Failure, notes plan.Findings, err error) {
 	upgrade := h.describeUpgrade()
 	for _, o := range h.course.Obstacles {
 		if !upgrade.IsServerSide {
@@ -100,15 +101,18 @@ func (h *helmPrediction) checkObstacles(ctx context.Context, p *plan.Plan) (fail
 			continue
 		}
 		settings := h.newPlanner(upgrade, planner.Policy{}) // no flag forces the conflicts of a hook
-		settings.Live = map[object.Ref]*unstructured.Unstructured{o.Ref: {Object: o.Live}}
 		hook := placeObject(o.Ref, o.Object.Body)
-		result, err := settings.Plan(ctx, []planner.Input{{Objects: []object.Object{hook}}})
+		result, err := settings.Plan(ctx, planner.Inputs{
+			Manifests: []planner.Input{{Objects: []object.Object{hook}}},
+			RuleList:  planner.HelmRules(upgrade),
+			Live:      map[object.Ref]*unstructured.Unstructured{o.Ref: {Object: o.Live}},
+		})
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		found, notes := o.CheckApply(result.Plan.Objects[0])
+		found, more := o.CheckApply(result.Plan.Objects[0])
 		failures = append(failures, found...)
-		p.Findings.Add(notes...)
+		notes.Add(more...)
 	}
-	return failures, nil
+	return failures, notes, nil
 }

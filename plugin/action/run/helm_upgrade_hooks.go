@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/helmcheck"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
@@ -83,29 +84,28 @@ func (h *helmPrediction) readLiveHooks(ctx context.Context, runs []plan.HookRun)
 }
 
 // showHooks adds the diffs of the changed hooks, and the names of those that run.
-func (h *helmPrediction) showHooks(ctx context.Context, p *plan.Plan) {
+func (h *helmPrediction) showHooks(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
 	var stored []object.Object
 	for _, o := range h.first.Hooks {
 		o = o.DeepCopy()
 		h.first.Controller.RemoveLabels(o.Body) // it depends on Flux's settings whether hooks get them
 		stored = append(stored, o)
 	}
-	h.release.ShowHelmHooks(p, stored)
-	for _, hook := range p.Hooks {
-		hook.Ref = h.placeHook(ctx, hook.Ref)
-	}
+	place := func(ref object.Ref) object.Ref { return h.placeHook(ctx, ref) }
+	return planner.Decision{planner.AddHookWork(h.release.ShowHelmHooks(stored, d.Plan.Masker, place))}, nil
 }
 
 // addHookDeletions gives the plan the live objects that the delete policies of hooks destroy, so that they get effects.
 // What an earlier hook has left only counts if it holds data or keeps running, as in our own plans.
-func (h *helmPrediction) addHookDeletions(ctx context.Context, compared *objectPlan) {
-	p := compared.Plan
-	gate := compared.result.Planner.NewGate(compared.result.Pods, nil)
-	planned := view.New(nil, p)
+func (h *helmPrediction) addHookDeletions(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
+	var work planner.HookWork
+	gate := d.NewGate()
+	gate.Desired = nil // Helm spares nothing for them
+	planned := view.New(nil, d.Plan)
 	bodies := plan.IndexHooks(h.hooks.Runs)
 	for _, ref := range slices.SortedFunc(maps.Keys(bodies), object.CompareRefs) {
 		if planned.Deletes(ref) && h.course.Lost.Has(ref) {
-			p.Findings.Add(plan.Caution(plan.TypeHook,
+			work.Findings.Add(plan.Caution(plan.TypeHook,
 				"%s becomes a hook. Helm runs the hook, and then deletes the object, because it has left the release", ref.Brief()).About(ref))
 		}
 		if !h.course.Destroyed.Has(ref) || planned.Deletes(ref) {
@@ -114,20 +114,25 @@ func (h *helmPrediction) addHookDeletions(ctx context.Context, compared *objectP
 		o := h.newHookDeletion(ref, bodies[ref])
 		isLeftover := helmcheck.IsLeftByHook(o.Live)
 		if !isLeftover {
-			p.Findings.Add(plan.Caution(plan.TypeHook, "Helm %ss the existing %s, because a hook has that name", o.Op, ref.Brief()).About(ref))
+			work.Findings.Add(plan.Caution(plan.TypeHook, "Helm %ss the existing %s, because a hook has that name", o.Op, ref.Brief()).About(ref))
 		}
-		inspectHookDeletion(ctx, gate, p, o)
+		soFar := *d.Plan
+		soFar.HookDeletions = work.Deletions
+		report := inspectHookDeletion(ctx, gate, &soFar, &o)
+		o.Loss = report.Loss
+		work.Findings.Add(report.Findings...)
 		isWrittenAgain := h.hooks.Desired.Has(ref) && o.Op == plan.OpReplace
 		isOfOthers := !isLeftover && !isWrittenAgain
-		if deletion.LosesData(o) || view.RunsContinuously(ref) || isOfOthers {
-			p.HookDeletions = append(p.HookDeletions, o)
+		if deletion.LosesData(&o) || view.RunsContinuously(ref) || isOfOthers {
+			work.Deletions = append(work.Deletions, &o)
 		}
 	}
+	return planner.Decision{planner.AddHookWork(work)}, nil
 }
 
-func (h *helmPrediction) newHookDeletion(ref object.Ref, body map[string]any) *plan.Object {
+func (h *helmPrediction) newHookDeletion(ref object.Ref, body map[string]any) plan.Object {
 	live := unstructured.Unstructured{Object: h.hooks.Live[ref]}
-	o := &plan.Object{Ref: ref, Op: plan.OpDelete, Live: live.Object, UID: live.GetUID()}
+	o := plan.Object{Ref: ref, Op: plan.OpDelete, Live: live.Object, UID: live.GetUID()}
 	o.Masking.Masker = h.conn.loader.Masker(false).WithSecrets(h.set.liveSecrets)
 	if !h.course.Lost.Has(ref) {
 		o.SetOp(plan.OpReplace, "")
@@ -145,17 +150,20 @@ func placeObject(ref object.Ref, body map[string]any) object.Object {
 }
 
 // inspectHookDeletion finds what goes with a deleted object, and which running Pods it affects.
-func inspectHookDeletion(ctx context.Context, gate deletion.Gate, p *plan.Plan, o *plan.Object) {
+func inspectHookDeletion(ctx context.Context, gate deletion.Gate, p *plan.Plan, o *plan.Object) (report deletion.HookReport) {
 	switch {
 	case o.Ref.GroupKind() == kinds.Secret:
-		gate.NoteRegeneratedSecret(ctx, p, o)
+		report.Findings = gate.NoteRegeneratedSecret(ctx, o)
 	case o.Ref.GroupKind() == kinds.ServiceAccount:
 		if reason := gate.CheckHookAccount(ctx, p, o.Ref); reason != "" {
-			p.Findings.Add(plan.Note(plan.TypeHook, "Helm deletes the hook %s: %s", o.Ref.Brief(), reason).About(o.Ref))
+			report.Findings.Add(plan.Note(plan.TypeHook, "Helm deletes the hook %s: %s", o.Ref.Brief(), reason).About(o.Ref))
 		}
 	case deletion.MayHoldData(o.Ref):
-		if err := gate.DescribeHook(ctx, p, o); err != nil {
-			p.Findings.Add(newUncheckedFailure("which data Helm deletes with the hook "+o.Ref.Brief(), err).About(o.Ref))
+		var err error
+		report, err = gate.DescribeHook(ctx, p, o)
+		if err != nil {
+			report.Findings.Add(newUncheckedFailure("which data Helm deletes with the hook "+o.Ref.Brief(), err).About(o.Ref))
 		}
 	}
+	return report
 }

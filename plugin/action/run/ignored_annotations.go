@@ -17,7 +17,7 @@ func noteIgnoredAnnotations(objects []object.Object) (remarks plan.Findings) {
 }
 
 // narrowIgnoredAnnotations gives that remark a short message about the objects that the plan writes.
-func narrowIgnoredAnnotations(p *plan.Plan) {
+func narrowIgnoredAnnotations(remarks plan.Findings, p *plan.Plan) plan.Findings {
 	var written []object.Object
 	for _, o := range p.Objects {
 		if o.Op.Writes() && !o.IsRemovedFromFiles() {
@@ -25,10 +25,11 @@ func narrowIgnoredAnnotations(p *plan.Plan) {
 		}
 	}
 	for _, m := range rules.DescribeIgnored(written) {
-		for i, f := range p.Findings {
+		for i, f := range remarks {
 			if f.IsStanding {
-				p.Findings[i].ShortMessage = m.Text
+				remarks[i].ShortMessage = m.Text
 			}
 		}
 	}
+	return remarks
 }

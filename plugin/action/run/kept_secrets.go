@@ -18,7 +18,10 @@ import (
 
 // addKeptSecrets returns the inputs with the Secrets that earlier runs have kept for their PVCs. The run may delete
 // those PVCs now. The gate keeps each Secret again if one of its PVCs stays.
-func (conn *connection) addKeptSecrets(ctx context.Context, inputs []planner.Input) ([]planner.Input, error) {
+func (conn *connection) addKeptSecrets(ctx context.Context, policy planner.Policy, inputs []planner.Input) ([]planner.Input, error) {
+	if !policy.Prune || !policy.PruneProtected {
+		return inputs, nil
+	}
 	inputs = slices.Clone(inputs)
 	for i, in := range inputs {
 		for _, namespace := range listNamespacesOfRemovedClaims(in) {

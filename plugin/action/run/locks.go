@@ -169,7 +169,7 @@ func (w *writer) acceptSecondPlan(
 ) error {
 	isShown := wasShown
 	if !wasShown && w.options.Agreed && !next.IsForbidden() {
-		if err := w.observer.Replanned(ctx, next.Plan()); err != nil {
+		if err := w.observer.Replanned(ctx, next.Review()); err != nil {
 			return err
 		}
 		isShown = true

@@ -15,7 +15,7 @@ import (
 
 type acceptingObserver struct{ Observer }
 
-func (acceptingObserver) Replanned(context.Context, *plan.Plan) error { return nil }
+func (acceptingObserver) Replanned(context.Context, *plan.Review) error { return nil }
 
 func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 	newPlan := func(op plan.Op, err error) *plan.Plan {
@@ -58,7 +58,7 @@ func TestSecondPlanKeepsTheAnswerOfTheUser(t *testing.T) {
 		p := &plan.Plan{FailOn: failon.Dangers(), Objects: []*plan.Object{update}}
 		danger := plan.Warning(warning, "a danger")
 		danger.IsDanger = true
-		p.Findings.Add(danger)
+		p.Remarks.Add(danger)
 		return newPendingRun(newBasePlan(p), Options{}, "Roll back")
 	}
 	for name, c := range map[string]struct {

@@ -13,8 +13,8 @@ import (
 
 // confineToTargets keeps a run with files away from other environments, and from another installation in
 // its own record.
-func confineToTargets(ctx context.Context, f *builtFiles, policy *planner.Policy) (err error) {
-	policy.Preview, err = f.conn.lookup.FindPreviewBounds(ctx)
+func confineToTargets(ctx context.Context, f *builtFiles, policy planner.Policy) (err error) {
+	f.preview, err = f.conn.lookup.FindPreviewBounds(ctx)
 	if err != nil {
 		return err
 	}

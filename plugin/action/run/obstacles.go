@@ -46,19 +46,16 @@ func FormatObstacles(list plan.Obstacles, advice ...string) error {
 
 // Obstacle implements Run.
 func (p *pendingRun) Obstacle() error {
-	list := p.Plan().Obstacles
+	list := p.Review().Obstacles
 	if len(list.Failing()) > 0 {
 		return newStopError(list.Lasting(), p.adviseOnObstacles()...)
-	}
-	if p.isDryRun {
-		return p.endErr
 	}
 	return nil
 }
 
 // adviseOnObstacles returns the ways on. Those that lose nothing come first, and the flags come last.
 func (p *pendingRun) adviseOnObstacles() []string {
-	list := p.Plan().Obstacles.Lasting()
+	list := p.Review().Obstacles.Lasting()
 	lines := slices.Concat(held.ExplainPlan(p.Plan()), list.ListRemedies(), p.restAdvice)
 	if p.isSaved && len(list.ListPlanFlags()) > 0 {
 		return append(lines, "A saved plan accepts no further flag. If you intend this, save a new plan with "+list.FormatFlags())
@@ -71,7 +68,7 @@ func (p *pendingRun) adviseOnObstacles() []string {
 
 // checkNothingLeft is for a run without work. It fails if the run leaves an object that it should write or delete.
 func (p *pendingRun) checkNothingLeft() error {
-	list := p.Plan().Obstacles.Lasting()
+	list := p.Review().Obstacles.Lasting()
 	if slices.ContainsFunc(list, plan.Obstacle.IsOfObject) {
 		return newStopError(list, p.adviseOnObstacles()...)
 	}
@@ -81,7 +78,7 @@ func (p *pendingRun) checkNothingLeft() error {
 // explainLeft returns the error of a run that has done its work, apart from the deletions that its plan leaves. err is
 // the result so far, and may be nil.
 func (p *pendingRun) explainLeft(ctx context.Context, err error) error {
-	list := p.Plan().Obstacles.With(plan.OutcomeLeave)
+	list := p.Review().Obstacles.With(plan.OutcomeLeave)
 	switch {
 	case len(list) == 0:
 		return err

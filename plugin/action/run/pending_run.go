@@ -8,8 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/obstacle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -26,9 +27,10 @@ type pendingRun struct {
 	// hasWork is set if the run writes or waits.
 	hasWork bool
 	// question is empty if the run only waits.
-	question string
-	// finder finds the effects of the plan.
-	finder effects.Finder
+	question    string
+	findEffects effectSearch
+	// readRights are needed to compare the objects that the plan couldn't read.
+	readRights []cluster.Permission
 	// facts are those for the obstacles of the plan.
 	facts obstacle.Facts
 	// foresee adds the obstacles that the advised flags cause. It may be nil.
@@ -38,8 +40,6 @@ type pendingRun struct {
 	restAdvice []string
 	// isConfirmed is set if the user has agreed already, or if no answer is needed.
 	isConfirmed bool
-	// endErr is a refusal with which a rollback or a destroy will end after its writes. A dry run reports it too.
-	endErr error
 }
 
 // newPendingRun returns a run that will write the changed objects and records of a plan.
@@ -50,11 +50,12 @@ func newPendingRun(compared *objectPlan, o Options, question string) pendingRun 
 		isDryRun:    o.DryRun,
 		toLock:      compared.Plan.FindChangedManifests(),
 		hasWork:     hasWork(compared.Plan) || (!o.Apply.NoWait && resumesWaiting(compared.Plan)),
-		finder:      compared.newFinder(),
+		findEffects: findEffects(compared.newFinder()),
+		readRights:  readRights(compared.Plan.Objects),
 		facts:       obstacle.Facts{IsPartial: true},
 		isConfirmed: o.Agreed || o.DryRun,
 	}
-	compared.Plan.Operation = o.Operation
+	compared.review.Operation = o.Operation
 	if o.DryRun {
 		p.facts.Command = obstacle.DryRun
 	}
@@ -70,9 +71,12 @@ func newPendingRun(compared *objectPlan, o Options, question string) pendingRun 
 // Plan implements Run.
 func (p *pendingRun) Plan() *plan.Plan { return p.compared.Plan }
 
+// Review implements Run.
+func (p *pendingRun) Review() *plan.Review { return p.compared.review }
+
 // IsForbidden implements Run.
 func (p *pendingRun) IsForbidden() bool {
-	return p.Plan().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleFreeze, plan.ObstaclePermission)
+	return p.Review().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleFreeze, plan.ObstaclePermission)
 }
 
 // Question implements Run.
@@ -85,10 +89,10 @@ func (p *pendingRun) Question() string {
 
 // ListWarnings implements Run.
 func (p *pendingRun) ListWarnings() []string {
-	return p.Plan().Obstacles.With(plan.OutcomeAsk).ListNames()
+	return p.Review().Obstacles.With(plan.OutcomeAsk).ListNames()
 }
 
-func (p *pendingRun) isStopped() bool { return len(p.Plan().Obstacles.With(plan.OutcomeStop)) > 0 }
+func (p *pendingRun) isStopped() bool { return len(p.Review().Obstacles.With(plan.OutcomeStop)) > 0 }
 
 func (p *pendingRun) mayWrite() bool { return !p.isStopped() && !p.isDryRun }
 
@@ -127,8 +131,8 @@ func (p *pendingRun) review(ctx context.Context) error {
 
 // gatherFacts checks the user's rights while it finds the effects.
 func (p *pendingRun) gatherFacts(ctx context.Context) error {
-	awaitRights := askForRights(ctx, p.compared, p.listToLock())
-	if err := p.compared.addEffects(ctx, p.finder, p.Plan()); err != nil {
+	awaitRights := askForRights(ctx, p.compared, p.listToLock(), p.readRights)
+	if _, err := p.compared.addEffects(ctx, p.findEffects, report.Selection{}); err != nil {
 		return err
 	}
 	missing, err := findMissingRights(ctx, p.compared, awaitRights, p.isDryRun)
@@ -144,18 +148,18 @@ func (p *pendingRun) gatherFacts(ctx context.Context) error {
 // stay accepted.
 func (p *pendingRun) reviewAgain(ctx context.Context, replaced pendingRun) error {
 	p.facts.Consent.Checks = slices.Concat(replaced.ListWarnings(), replaced.facts.Consent.Checks)
-	if err := p.compared.addEffects(ctx, p.finder, p.Plan()); err != nil {
+	if _, err := p.compared.addEffects(ctx, p.findEffects, report.Selection{}); err != nil {
 		return err
 	}
 	return p.judge(ctx)
 }
 
 func (p *pendingRun) judge(ctx context.Context) error {
-	found := obstacle.Find(p.Plan(), p.facts)
+	found := obstacle.Find(p.Review(), p.facts)
 	if p.foresee != nil {
 		found = p.foresee(ctx, p.facts, found)
 	}
-	p.Plan().Obstacles = found
+	p.Review().Obstacles = found
 	return ctx.Err()
 }
 

@@ -47,6 +47,8 @@ type builtFiles struct {
 	buildsAll bool
 	// isOwnRun is set if the user who plans also writes, and the plan needn't match a saved one.
 	isOwnRun bool
+	// preview is empty unless the files are those of a preview.
+	preview planner.PreviewBounds
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
 	failed []string
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.

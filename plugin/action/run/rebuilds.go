@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
 // planMaker plans built files. It is nil for a run that only builds.
@@ -51,13 +52,15 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 		return p, err
 	}
 	// Second, live workloads may name a release of Helm that another namespace stores.
-	b.helmNamespaces, err = f.releases().FindStorageNamespaces(ctx, p.Plan, o.Plan.AdoptApplied)
+	var unfound plan.Findings
+	b.helmNamespaces, unfound, err = f.releases().FindStorageNamespaces(ctx, p.Plan, o.Plan.AdoptApplied)
 	if err != nil {
 		return nil, err
 	}
+	p.Review.Findings.Add(unfound...)
 	// Third, a release with the same chart and values has repeated its last rendering, so that an unchanged run
 	// finds no changes. But the plan upgrades it, for example for drift, so it must render its next revision.
-	if b.saved == nil && !o.Plan.OnlyAdopts { // a saved plan has its revisions
+	if b.saved == nil { // a saved plan has its revisions
 		b.upgrades = f.releases().FindUnrenderedUpgrades(p.Plan)
 	}
 	if b.hasPlanned || len(b.helmNamespaces)+len(b.upgrades) == 0 {
@@ -96,4 +99,10 @@ func (f *builtFiles) upgradeForImages(context.Context) (bool, error) {
 	}
 	f.upgrades.Releases = slices.Concat(f.upgrades.Releases, f.releases().FindUpgradesWithImages(unmatched))
 	return true, nil
+}
+
+// needsAnotherBuild reports whether a further plan of the same inputs has the first or the third of those reasons. The
+// second one depends on no flag but --adopt, which changes the inputs.
+func (f *builtFiles) needsAnotherBuild(p *plan.Plan) bool {
+	return f.lacksUnselected(p) || len(f.releases().FindUnrenderedUpgrades(p)) > 0
 }

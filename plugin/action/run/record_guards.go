@@ -38,7 +38,7 @@ func (compared *objectPlan) findBusyLocks(ctx context.Context, manifests []plan.
 	for i, m := range manifests {
 		if isBusy[i] {
 			text := fmt.Sprintf("another run holds the lock of manifest %s now. --lock-timeout waits for it", m.Record.Address())
-			compared.Plan.Findings.Add(plan.Caution(plan.TypeLock, "%s", text).In(m.Name))
+			compared.review.Findings.Add(plan.Caution(plan.TypeLock, "%s", text).In(m.Name))
 			found = append(found, plan.Obstacle{Type: plan.ObstacleBusyLock, Manifests: []string{m.Name}, Message: text})
 		}
 	}
@@ -105,17 +105,18 @@ func (conn *connection) findFreeze(ctx context.Context, written []*state.Record,
 }
 
 // warnAboutFreezes is for the runs that a mark doesn't stop, such as a dry run and a rollback.
-func warnAboutFreezes(current *plan.Plan, formerOwners []*state.Record) {
+func warnAboutFreezes(current *plan.Plan, formerOwners []*state.Record) (findings plan.Findings) {
 	for _, m := range current.Manifests {
 		if m.Record != nil && m.Record.Freeze != nil {
-			current.Findings.Add(plan.Caution(plan.TypeLock, "%s", describeFreeze(m.Record)).In(m.Name))
+			findings.Add(plan.Caution(plan.TypeLock, "%s", describeFreeze(m.Record)).In(m.Name))
 		}
 	}
 	for _, rec := range formerOwners {
 		if rec.Freeze != nil {
-			current.Findings.Add(plan.Caution(plan.TypeLock, "%s: %s", takesFrozenObject, describeFreeze(rec)))
+			findings.Add(plan.Caution(plan.TypeLock, "%s: %s", takesFrozenObject, describeFreeze(rec)))
 		}
 	}
+	return findings
 }
 
 func describeFreeze(rec *state.Record) string {

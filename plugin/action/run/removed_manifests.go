@@ -88,23 +88,25 @@ func findHeir(rec *state.Record, results []builder.Result) removedManifest {
 }
 
 // announceRemovedManifests adds renames and cautions to a plan.
-func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan.Plan, prunes bool) {
+func (in *releaseInputs) announceRemovedManifests(ctx context.Context, _ *planner.Draft) (decided planner.Decision, _ error) {
+	f := in.files
+	var findings plan.Findings
 	f.findRemovedManifests(ctx)
 	if f.searchErr != nil {
-		current.Findings.Add(plan.NotChecked(plan.TypeRecord, "removed manifests are not checked: %v", f.searchErr))
+		findings.Add(plan.NotChecked(plan.TypeRecord, "removed manifests are not checked: %v", f.searchErr))
 	}
 	for _, m := range f.removed {
 		renames := f.describeReleaseRenames(m)
-		current.Findings.AddEach(plan.SeverityCaution, plan.TypeHelmRelease, renames)
-		i := slices.IndexFunc(current.Manifests, func(planned plan.Manifest) bool { return planned.Name == m.heir })
+		findings.AddEach(plan.SeverityCaution, plan.TypeHelmRelease, renames)
 		switch {
 		case len(renames) > 0 && m.inherited == 0: // advice to destroy it would hit the release that is meant to stay
 		case !m.isRenamed():
-			current.Findings.Add(f.newRemovedFinding(ctx, m, prunes))
-		case i >= 0:
-			current.Manifests[i].Repair = plan.Repair{Reason: "renamed from " + m.record.Manifest}
+			findings.Add(f.newRemovedFinding(ctx, m, in.options.Plan.Prune))
+		case f.conn.loaded.Selected[m.heir]:
+			decided = append(decided, planner.Repair(m.heir, "renamed from "+m.record.Manifest))
 		}
 	}
+	return append(decided, planner.Remark(findings...)), nil
 }
 
 // newRemovedFinding counts the remaining objects as a difference if a run prunes the whole project.

@@ -33,8 +33,10 @@ type restorePlanner struct {
 	rules  *rules.Config
 	hasher mask.Hasher
 	policy planner.Policy
-	// spare is that of the planner. It may be nil.
-	spare planner.Spare
+	// spare, spared and finish are for the Inputs of the planner. They may be nil.
+	spare  planner.Spare
+	spared map[object.Ref]string
+	finish []planner.Rule
 	// keepers have the secret values that earlier runs have replaced.
 	keepers []*secrethistory.Keeper
 }
@@ -75,6 +77,7 @@ func (restorer restorePlanner) planToStart(ctx context.Context, conn *connection
 		recorded = append(recorded, in.Record.Entries...)
 	}
 	restorer.destination = start.NewDestination(recorded)
+	restorer.finish = []planner.Rule{start.Confine}
 	p, err := restorer.plan(ctx, conn)
 	if err != nil {
 		return nil, err
@@ -97,30 +100,20 @@ func (restorer restorePlanner) plan(ctx context.Context, conn *connection) (*res
 	if err != nil {
 		return nil, err
 	}
-	if p.adjust(ctx) {
-		p.compared, err = restorer.compare(ctx, set, p)
-		if err != nil {
-			return nil, err
-		}
-	}
-	p.restoration.MarkJobs(p.compared.Plan)
-	p.compared.completePlan()
+	set.manifests = p.compared.result.Planner.Manifests // as the rules have revised them
+	p.compared.addEarlierRemarks()
 	return p, nil
 }
 
-// adjust changes the desired objects where a first plan shows harm. It reports whether they need another plan.
-func (p *restorePlan) adjust(ctx context.Context) bool {
-	first := p.compared.Plan
-	read := func(ref object.Ref) rollback.Live {
-		body, err := p.compared.result.Pods.Get(ctx, ref)
+// newReader returns the reader for the passwords outside a plan. It notes a failed request in readErr.
+func (p *restorePlan) newReader(ctx context.Context, d *planner.Draft) rollback.Reader {
+	return func(ref object.Ref) rollback.Live {
+		body, err := d.Pods.Get(ctx, ref)
 		if p.readErr == nil {
 			p.readErr = findFailedRead(map[object.Ref]rollback.Live{ref: {Err: err}})
 		}
 		return rollback.Live{Body: body, Err: err}
 	}
-	r := p.restoration
-	changes := []bool{r.KeepPasswords(first, read), r.RetainClaims(first), r.LeaveUnwritable(first)}
-	return slices.Contains(changes, true)
 }
 
 // restoreObjects finds the desired objects. If secret values have changed since the destination, that takes further reads.
@@ -155,7 +148,6 @@ func (restorer restorePlanner) restoreObjects(ctx context.Context, set *manifest
 // compare makes the objects of a restoration the input of a plan, and plans them.
 func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p *restorePlan) (*objectPlan, error) {
 	r := p.restoration
-	set.manifests = nil
 	hidden := r.MaskRules()
 	returned := sets.New(restorer.destination.Returned...)
 	for _, in := range restorer.manifests {
@@ -166,21 +158,16 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 		in.RestoredHooks = r.Hooks
 		in.Returned = returned
 		in.Unrecorded = sets.New(restorer.destination.Unrecorded...)
+		in.Replaceable = restorer.destination.ListReplaceable()
 		in.KeepsEdits = !restorer.destination.IsCurrent
 		set.addInput(in, nil)
 	}
 	policy := restorer.policy
 	policy.Refresh = true
-	policy.Restores = true
 	policy.Prune = policy.Prune || r.DeletesJobs()
-	policy.Replaceable = restorer.destination.ListReplaceable()
 	settings := set.preparePlanner(policy)
-	settings.Live = p.live
-	settings.Spare = restorer.spare
-	settings.CheckNeededSecrets = r.CheckNeededSecrets(func(ref object.Ref) rollback.Live {
-		return set.conn.readSecret(ctx, ref)
-	})
-	return set.compare(ctx, settings, set.manifests)
+	inputs := planner.Inputs{Manifests: set.manifests, RuleList: p.listRules(restorer, set), Live: p.live, Spared: restorer.spared}
+	return set.compare(ctx, settings, inputs)
 }
 
 // findRemaining compares the objects of an applied plan with the cluster again. It returns those that still differ.
@@ -194,7 +181,7 @@ func (compared *objectPlan) findRemaining(ctx context.Context, held locks) ([]ro
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
 	}
-	again, err := compared.newComparer().Plan(ctx, inputs)
+	again, err := compared.compareAgain(ctx, inputs...)
 	if err != nil {
 		return nil, fmt.Errorf("compare the objects with the cluster again: %w", err)
 	}

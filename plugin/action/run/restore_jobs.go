@@ -36,7 +36,7 @@ func findUnstarted(ctx context.Context, client *cluster.Client, jobs ...map[stri
 // newDeletionCheck returns the last look at an object before its deletion. It keeps a Job that has started since the plan.
 func (compared *objectPlan) newDeletionCheck() func(context.Context, *plan.Object) *prune.Kept {
 	conn := compared.conn
-	findUsers := deletion.Recheck(conn.client, compared.Plan, compared.result.Planner.Policy.Policy, conn.loader.Clock.Now)
+	findUsers := deletion.Recheck(conn.client, compared.Plan, compared.result.Planner.FindGatePolicy(), conn.loader.Clock.Now)
 	return func(ctx context.Context, o *plan.Object) *prune.Kept {
 		if !o.Past.IsUnstarted {
 			return findUsers(ctx, o)

@@ -17,7 +17,7 @@ type Observer interface {
 	// Replanning reports that another run has changed the record of a manifest since the plan.
 	Replanning(manifest string)
 	// Replanned receives the plan that replaces the confirmed one. An error ends the run.
-	Replanned(ctx context.Context, p *plan.Plan) error
+	Replanned(ctx context.Context, p *plan.Review) error
 	// ConfirmInterrupt asks the user whether a rollback should stop the run that holds its lock.
 	ConfirmInterrupt(ctx context.Context) bool
 	// Begin is called before the run writes objects, and again before --atomic restores them. It returns a
@@ -46,7 +46,7 @@ type Result struct {
 	// Findings are about the execution, so --fail-on doesn't apply to them.
 	Findings plan.Findings
 	// Plan is the last plan of the run.
-	Plan *plan.Plan
+	Plan *plan.Review
 	// IsUnchanged is set if the run found nothing to write, and no object has failed.
 	IsUnchanged bool
 	// HasFailedObjects is set if the run has tried to write, and an object or a hook didn't succeed.

@@ -17,12 +17,9 @@ import (
 )
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
-func askForRights(ctx context.Context, compared *objectPlan, toLock []plan.Manifest) func() ([]cluster.Permission, error) {
+func askForRights(ctx context.Context, compared *objectPlan, toLock []plan.Manifest, more []cluster.Permission) func() ([]cluster.Permission, error) {
 	required := slice.Reject(compared.Plan.Objects, func(o *plan.Object) bool { return o.IsOptional })
-	needed := slices.Concat(recordRights(toLock), markRights(compared.Plan.Manifests), objectRights(required))
-	if !compared.result.Planner.Restores { // a rollback restores as much as it can
-		needed = append(needed, readRights(compared.Plan.Objects)...)
-	}
+	needed := slices.Concat(recordRights(toLock), markRights(compared.Plan.Manifests), objectRights(required), more)
 	return cluster.ReadAhead(func() ([]cluster.Permission, error) { return compared.conn.lookup.FindMissingRights(ctx, needed) })
 }
 
@@ -34,7 +31,7 @@ func findMissingRights(
 ) (plan.Obstacles, error) {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
-		compared.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
+		compared.review.Findings.Add(plan.NotChecked(plan.TypePermission, "the permissions for this run can't be checked: %s", err))
 		return nil, nil
 	}
 	if err != nil || len(missing) == 0 {
@@ -44,7 +41,7 @@ func findMissingRights(
 	mayGet := mayGrantRights(ctx, compared, missing)
 	if isPrediction || mayGet {
 		text := strings.TrimSpace(strings.ReplaceAll(found.Message, "\n", "\n  ") + "\n" + found.Remedy)
-		compared.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
+		compared.review.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
 	}
 	if mayGet {
 		return nil, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -14,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -124,13 +124,12 @@ func (r *Rollback) plan(ctx context.Context) error {
 		return err
 	}
 	r.current = p
-	p.compared.Plan.PrependFindings(set.remarks)
-	p.restoration.Announce(p.compared.Plan, p.steps...)
-	order.CheckStages(p.compared.Plan, r.orderStages())
-
+	notes, cautions := p.restoration.Describe(p.compared.Plan, p.steps...)
+	p.compared.review.PrependFindings(slices.Concat(notes, set.remarks))
+	p.compared.review.Findings.Add(cautions...)
 	r.pendingRun = newPendingRun(p.compared, r.options, "Roll back to "+p.describeDestination())
 	r.queueBehindRuns()
-	r.endErr = r.refuseIncomplete()
+	r.readRights = nil // it restores as much as it can
 	if err := p.restoration.Check(p.compared.Plan, r.own.KeepSecrets); err != nil {
 		r.facts.Known = plan.Obstacles{{Type: plan.ObstacleRestoration, Message: err.Error()}}
 	}
@@ -148,6 +147,14 @@ func (r *Rollback) planAgain(ctx context.Context, w *writer, changed *records.Ch
 	return &r.pendingRun, w.acceptSecondPlan(ctx, &r.pendingRun, changed, wasShown)
 }
 
+// Obstacle implements Run. A dry run also reports the objects that would stay.
+func (r *Rollback) Obstacle() error {
+	if err := r.pendingRun.Obstacle(); err != nil || !r.isDryRun {
+		return err
+	}
+	return r.refuseIncomplete()
+}
+
 // Execute implements Run.
 func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, error) {
 	w := newWriter(r.options, observer)
@@ -158,7 +165,7 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 		return observer.ConfirmInterrupt(ctx)
 	}
 	var outcome apply.Result
-	err := r.Obstacle()
+	err := r.pendingRun.Obstacle()
 	if r.mayWrite() {
 		outcome, err = r.write(ctx, w)
 	}
@@ -166,11 +173,13 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if err == nil && r.mayWrite() {
 		w.result.KeptFields = r.current.restoration.ListKeptFields(r.Plan())
 	}
-	if err == nil && r.endErr != nil {
+	incomplete := r.refuseIncomplete()
+	isOnlyIncomplete := err == nil && incomplete != nil
+	if isOnlyIncomplete {
 		w.result.IsUnchanged = false
-		err = r.endErr
+		err = incomplete
 	}
-	if r.conn.needsAdvice(ctx, err) && !errors.Is(err, r.endErr) {
+	if r.conn.needsAdvice(ctx, err) && !isOnlyIncomplete {
 		w.result.Next = r.compared.suggestNext(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
 			commands, notes := r.suggestRetry()
@@ -201,7 +210,7 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	tx := w.begin(ctx, p.compared, p.describe)
 	findRemaining := sync.OnceValues(func() ([]rollback.IrreversibleChange, error) { return p.compared.findRemaining(ctx, tx.held) })
 	compareAhead := func() { _, _ = findRemaining() } // prove gets the result
-	err := w.writeObjects(ctx, tx, schedule{stages: r.orderStages(), besideSave: compareAhead})
+	err := w.writeObjects(ctx, tx, schedule{stages: r.orderStages(p.steps), besideSave: compareAhead})
 	if err == nil {
 		err = judgeOutcome(tx.outcome)
 	}

@@ -118,7 +118,7 @@ func (r *Rollback) findRetryFlags() (arguments []string, isUseful bool) {
 	flags := r.listGivenFlags(secrets)
 	wanted, impossible := r.addRemedies(flags, secrets)
 	killsJob := flags["--prune"] && len(p.restoration.ListRunningJobs()) > 0
-	if killsJob || r.Plan().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleWarning) {
+	if killsJob || r.Review().Obstacles.With(plan.OutcomeStop).Has(plan.ObstacleWarning) {
 		return nil, false
 	}
 	if slices.ContainsFunc(impossible, kinds.IsWorkload) { // a newer workload may be the only one that serves

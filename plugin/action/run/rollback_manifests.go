@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -97,7 +98,8 @@ func (r *Rollback) planChoices(ctx context.Context, set *manifestSet, choices []
 	if r.series != nil {
 		destinations = r.series.OmitMovedIn(steps, destinations)
 	}
-	return planSteps(ctx, set, steps, destinations, r.options.Plan, r.own)
+	checkStages := planner.CheckStages(func(*plan.Plan) []order.Stage { return r.orderStages(steps) })
+	return planSteps(ctx, set, steps, destinations, r.options.Plan, r.own, checkStages)
 }
 
 // startChoice finds the revisions that one manifest may return to.
@@ -121,13 +123,13 @@ func (r *Rollback) startChoice(ctx context.Context, set *manifestSet, histories 
 
 // orderStages orders the manifests as an apply does. The tazuna.yaml decides if it has a manifest, and otherwise the
 // last run.
-func (r *Rollback) orderStages() []order.Stage {
+func (r *Rollback) orderStages(steps []rollback.Step) []order.Stage {
 	if len(r.manifests) == 1 {
 		return nil
 	}
 	declared := r.file.File.Dependencies()
 	var stages []order.Stage
-	for _, s := range r.current.steps {
+	for _, s := range steps {
 		after, isDeclared := declared[s.Manifest]
 		if !isDeclared {
 			after = s.From.Settings.DependsOn

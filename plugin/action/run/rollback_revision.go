@@ -140,6 +140,7 @@ func planSteps(
 	destinations []rollback.Destination,
 	policy planner.Policy,
 	own RollbackOptions,
+	finish ...planner.Rule,
 ) (*revisionPlan, error) {
 	var remarks plan.Findings
 	config := set.rules.With(joinRules(steps, &remarks))
@@ -152,6 +153,7 @@ func planSteps(
 		rules:       &config,
 		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: set.hasher.IsKeyLost},
 		policy:      policy,
+		finish:      append(finish, rollback.Annotate(steps)),
 	}
 	for _, s := range steps {
 		rec := set.records[s.Manifest]
@@ -164,7 +166,7 @@ func planSteps(
 	if own.DeletesNew {
 		p.added = rollback.FindNewObjects(steps, destinations)
 		restorer.policy.Prune = p.added.HasDeletions()
-		restorer.policy.Spared = p.added.Spared
+		restorer.spared = p.added.Spared
 		restorer.spare = func(ctx context.Context, deletions []*plan.Object) map[object.Ref]string {
 			return p.added.Spare(deletions, set.conn.findForbiddenDeletions(ctx, deletions))
 		}
@@ -177,7 +179,7 @@ func planSteps(
 	if p.readErr != nil {
 		return nil, p.readErr
 	}
-	p.compared.Plan.PrependFindings(remarks)
+	p.compared.review.PrependFindings(remarks)
 	return p, nil
 }
 

@@ -19,6 +19,8 @@ type Options struct {
 	Choices
 	// Undo replaces Choices while --atomic restores objects, and for comparisons with an earlier revision.
 	Undo Choices
+	// NeedsExactHashes is that of planner.Inputs.
+	NeedsExactHashes bool
 	// Requests limits the number of concurrent requests.
 	Requests int
 	// LockTimeout limits the time to wait for other runs that lock the same record.
@@ -39,6 +41,8 @@ type Options struct {
 	MaxRevisions int
 	// SecretHistory says whether the run keeps the secret values that it replaces. It is nil if the user hasn't chosen.
 	SecretHistory *bool
+	// checksCreations is that of planner.RuleList. It also holds for the plans with advised flags.
+	checksCreations bool
 }
 
 // Choices are the user's choices about a plan and its writes. The rules of both policies come from the files.
@@ -51,6 +55,8 @@ type Choices struct {
 type Run interface {
 	// Plan returns the planned changes.
 	Plan() *plan.Plan
+	// Review returns them with their findings and obstacles.
+	Review() *plan.Review
 	// Obstacle returns the reason why Execute would refuse to start, or nil.
 	Obstacle() error
 	// IsForbidden reports whether a freeze or missing rights stop any plan. The Obstacle names them.

@@ -19,7 +19,7 @@ import (
 
 func newPlanned(p *plan.Plan) *ReleasePlan {
 	compared := newBasePlan(p)
-	return &ReleasePlan{Plan: p, compared: compared, files: &builtFiles{conn: compared.conn, set: compared.set}}
+	return &ReleasePlan{inputs: &releaseInputs{}, Plan: p, compared: compared, files: &builtFiles{conn: compared.conn, set: compared.set}}
 }
 
 // newBasePlan returns a plan without files and without a cluster.
@@ -30,7 +30,7 @@ func newBasePlan(p *plan.Plan) *objectPlan {
 		lookup: &records.Lookup{},
 	}
 	set := conn.newPlanInput(nil)
-	return &objectPlan{conn: conn, set: set, Plan: p}
+	return &objectPlan{conn: conn, set: set, Plan: p, review: plan.NewReview(p)}
 }
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has

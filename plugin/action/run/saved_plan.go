@@ -36,7 +36,7 @@ func (p *ReleasePlan) Save(ctx context.Context, path string, flags map[string][]
 	if err := p.compared.conn.loaded.NeedRecord(); err != nil {
 		return err
 	}
-	f, err := p.files.makePlanFile(ctx, p.Plan, flags, nil)
+	f, err := p.files.makePlanFile(ctx, p.Review, flags, nil)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (p *ReleasePlan) Save(ctx context.Context, path string, flags map[string][]
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
 func (f *builtFiles) makePlanFile(
-	ctx context.Context, p *plan.Plan, flags map[string][]string, keyFrom *saved.KeySource,
+	ctx context.Context, p *plan.Review, flags map[string][]string, keyFrom *saved.KeySource,
 ) (*saved.File, error) {
 	key, from, err := planKey(f.conn.loader, f.set.hasher, keyFrom)
 	if err != nil {
@@ -62,7 +62,7 @@ func (f *builtFiles) makePlanFile(
 		ClusterUID:  uid,
 		Flags:       flags,
 		KeyedBy:     from,
-		Hooks:       f.releases().HooksToSave(p),
+		Hooks:       f.releases().HooksToSave(p.Plan),
 		Releases:    f.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
@@ -106,13 +106,13 @@ func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource
 }
 
 // check returns an obstacle if a plan differs from the saved one.
-func (s *SavedPlan) check(ctx context.Context, f *builtFiles, p *plan.Plan) (plan.Obstacles, error) {
+func (s *SavedPlan) check(ctx context.Context, f *builtFiles, p *plan.Review) (plan.Obstacles, error) {
 	uid, err := f.conn.client.ClusterUID(ctx)
 	if err != nil {
 		return nil, err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p, uid))
+	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p.Plan, uid))
 	if other != "" {
 		return s.describeOutdated(other), nil
 	}

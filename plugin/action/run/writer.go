@@ -190,7 +190,7 @@ func (w *writer) hasRunToEnd(ctx context.Context) bool { return w.ended != nil &
 
 // completeResult returns the Result of a run that has ended with err, which may be nil.
 func (w *writer) completeResult(ctx context.Context, compared *objectPlan, err error) *Result {
-	w.result.Plan = compared.Plan
+	w.result.Plan = compared.review
 	w.result.HasFailedObjects = w.hasRunToEnd(ctx) && w.ended.Verdict != apply.VerdictDone
 	w.result.LastEvents = listLastEvents(ctx, compared, w.ended, err)
 	return w.result

@@ -80,8 +80,8 @@ func (o Selection) show(
 	var shown []record.ShownEntry
 	schemas := &plan.SettingsSchemas{Cluster: k.Client}
 	for _, e := range entries {
-		o := &plan.Object{Ref: e.Key.Ref(), Live: e.LastApplied(), Masking: plan.Masking{Recorded: e.MaskRules(), Masker: env.Masker(false).WithSecrets(copies)}}
-		schemas.AddMasking(ctx, []*plan.Object{o})
+		o := plan.Object{Ref: e.Key.Ref(), Live: e.LastApplied(), Masking: plan.Masking{Recorded: e.MaskRules(), Masker: env.Masker(false).WithSecrets(copies)}}
+		o = schemas.WithMasking(ctx, o)
 		shown = append(shown, showEntry(e, live[e.Key], o.Masker(nil)))
 	}
 	return views.PrintResult(env, output, record.NewStateShow(shown))

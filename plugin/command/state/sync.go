@@ -38,7 +38,7 @@ func newSync(env *cli.Env) *cobra.Command {
 // Complete sets the options that follow from the flags and from the environment.
 func (o *syncOptions) Complete(env *cli.Env) error {
 	policy := &o.write.Run.Plan
-	policy.SyncsHashes = true // state diff compares only hashes, and must be empty afterwards
+	o.write.Run.NeedsExactHashes = true // state diff compares only hashes, and must be empty afterwards
 	if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
 		policy.Prune = true
 	}

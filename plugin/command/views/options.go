@@ -114,7 +114,7 @@ func (o *Options) Validate() error {
 }
 
 // Report returns the masked report for the selected view.
-func (o *Options) Report(env *cli.Env, p *plan.Plan) *report.Plan {
+func (o *Options) Report(env *cli.Env, p *plan.Review) *report.Plan {
 	if o.Name == Server {
 		return report.NewFull(p, env.Masker(o.ShowSecrets))
 	}

@@ -36,18 +36,18 @@ func (d *display) streamsEvents() bool { return d.view.Output.Value == views.Out
 func (d *display) drawsTable() bool { return !d.streamsEvents() && d.progress.drawsTable(d.env) }
 
 // showRun shows a planned run with showPlan, unless the user may not start it.
-func (d *display) showRun(ctx context.Context, r run.Run, showPlan func(context.Context, *plan.Plan) error) error {
+func (d *display) showRun(ctx context.Context, r run.Run, showPlan func(context.Context, *plan.Review) error) error {
 	if r.IsForbidden() {
 		return nil
 	}
-	err := showPlan(ctx, r.Plan())
+	err := showPlan(ctx, r.Review())
 	if err == nil {
-		d.reportUnfinishedRuns(r.Plan())
+		d.reportUnfinishedRuns(r.Review())
 	}
 	return err
 }
 
-func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
+func (d *display) showPlan(ctx context.Context, p *plan.Review) error {
 	report := d.view.Report(d.env, p)
 	if d.streamsEvents() {
 		return d.streamPlan(p, report)
@@ -61,7 +61,7 @@ func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
 	return nil
 }
 
-func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
+func (d *display) streamPlan(p *plan.Review, report *report.Plan) error {
 	d.view.PrintMessages(d.env, report)
 	views.NoteFindings(d.env, report)
 	w, err := d.progress.writer(d.env, d.view.Output.Value)
@@ -86,7 +86,7 @@ func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 
 // noteDeletions prints notes about the consequences of deletions, which the table
 // doesn't show.
-func (d *display) noteDeletions(p *plan.Plan) {
+func (d *display) noteDeletions(p *plan.Review) {
 	for _, o := range p.Objects {
 		if !o.IsRemovedFromFiles() {
 			continue
@@ -98,7 +98,7 @@ func (d *display) noteDeletions(p *plan.Plan) {
 }
 
 // reportUnfinishedRuns reports records whose last run didn't end. The current run continues it.
-func (d *display) reportUnfinishedRuns(p *plan.Plan) {
+func (d *display) reportUnfinishedRuns(p *plan.Review) {
 	for _, m := range p.Manifests {
 		if m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted {
 			d.reportInterruptedRollback(p, m.Name)
@@ -125,7 +125,7 @@ func (d *display) reportUnfinishedRuns(p *plan.Plan) {
 }
 
 // reportInterruptedRollback says which objects of a manifest have the version of the files.
-func (d *display) reportInterruptedRollback(p *plan.Plan, manifest string) {
+func (d *display) reportInterruptedRollback(p *plan.Review, manifest string) {
 	var same, different []string
 	for _, o := range p.Objects {
 		if o.Manifest != manifest || o.Live == nil || o.IsRemovedFromFiles() {

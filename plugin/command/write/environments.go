@@ -67,7 +67,7 @@ type planKeeper struct {
 	report **report.Plan
 }
 
-func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
+func (k planKeeper) showPlan(ctx context.Context, p *plan.Review) error {
 	if k.streamsEvents() {
 		return k.display.showPlan(ctx, p)
 	}

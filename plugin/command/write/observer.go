@@ -21,7 +21,7 @@ func (d *display) Replanning(manifest string) {
 }
 
 // Replanned implements run.Observer.
-func (d *display) Replanned(ctx context.Context, p *plan.Plan) error {
+func (d *display) Replanned(ctx context.Context, p *plan.Review) error {
 	d.env.Note("The plan has changed since it was shown.")
 	return d.showPlan(ctx, p)
 }

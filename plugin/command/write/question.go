@@ -46,7 +46,7 @@ func (q question) checkAnswer(answer string) error {
 // confirm asks the user to confirm a plan. If the result isn't nil, the user wants to see a new plan without these
 // objects.
 func (d *display) confirm(ctx context.Context, r run.Run) (map[object.Ref]bool, error) {
-	p := r.Plan()
+	p := r.Review()
 	q := question{text: fmt.Sprintf("%s in context %q", r.Question(), p.Context.Context), warnings: r.ListWarnings()}
 	more := "or v(iew): "
 	if d.canSelect() {
@@ -61,7 +61,7 @@ func (d *display) confirm(ctx context.Context, r run.Run) (map[object.Ref]bool, 
 
 // offerSelection is confirm for a run without a question. If refused objects stop it, the user may select the others.
 func (d *display) offerSelection(ctx context.Context, r run.Run) (map[object.Ref]bool, error) {
-	p := r.Plan()
+	p := r.Review()
 	if len(p.Obstacles.ListStoppingObjects()) == 0 || !p.Writes() || d.isDryRun || !d.canSelect() || !d.env.CanAsk() {
 		return nil, nil
 	}
@@ -75,7 +75,7 @@ func (d *display) canSelect() bool { return d.selects && d.env.Redraws(d.env.Err
 // askAboutPlan repeats a question after "view" and a cancelled "select". It returns the last answer, and the objects
 // that the user has switched off.
 func (d *display) askAboutPlan(
-	ctx context.Context, p *plan.Plan, ask func() (string, error),
+	ctx context.Context, p *plan.Review, ask func() (string, error),
 ) (answer string, except map[object.Ref]bool, err error) {
 	for except == nil && err == nil {
 		answer, err = ask()
@@ -112,7 +112,7 @@ func (d *display) offerSecrets(ctx context.Context, r *run.Rollback) (*run.Rollb
 }
 
 // viewAll shows every line of every changed object. It uses stderr, like the question.
-func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
+func (d *display) viewAll(ctx context.Context, p *plan.Review) error {
 	o, err := d.view.PrintOptions(d.env)
 	if err != nil {
 		return err
@@ -132,14 +132,14 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 
 // choose lets the user switch objects on and off. It returns the objects that are off, or nil if
 // the user cancels.
-func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool, error) {
-	offered := *p
+func (d *display) choose(ctx context.Context, p *plan.Review) (map[object.Ref]bool, error) {
+	offered := *p.Plan
 	offered.Objects = slices.Concat(
 		slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Op != plan.OpNone }),
 		slice.Filter(p.Omitted, func(o *plan.Object) bool { return d.except[o.Ref] }))
 	refused := sets.New(p.Obstacles.ListStoppingObjects()...)
 	var choices []review.Choice
-	for i, report := range d.view.Report(d.env, &offered).Objects {
+	for i, report := range d.view.Report(d.env, p.WithPlan(&offered)).Objects {
 		ref := offered.Objects[i].Ref
 		choices = append(choices, review.Choice{Object: report, Off: d.except[ref] || refused.Has(ref)})
 	}

@@ -35,7 +35,5 @@ func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
 	wanted.Apply.ObjectTimeout = time.Minute
 	wanted.Apply.CollectLogs = false
 	wanted.Apply.Guards = append(wanted.Apply.Guards, prune.TakenOver{Manager: "ci"})
-	wanted.Plan.Adopted = nil // functions are never equal
-	o.Run.Undo.Plan.Adopted = nil
 	assert.Equal(t, wanted, o.Run.Undo)
 }

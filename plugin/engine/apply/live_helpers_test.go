@@ -134,7 +134,8 @@ func (w *testbed) plan(text string) *planner.Result {
 	require.NoError(w.t, err)
 	record, err := w.store.Read(w.t.Context(), state.Address{Manifest: w.manifest})
 	require.NoError(w.t, err)
-	p, err := planner.Planner{Cluster: w.client, Policy: w.planned}.Plan(w.t.Context(), []planner.Input{{Manifest: w.manifest, Objects: set.Objects, Record: record}})
+	inputs := planner.Inputs{Manifests: []planner.Input{{Manifest: w.manifest, Objects: set.Objects, Record: record}}, RuleList: planner.ManifestRules()}
+	p, err := planner.Planner{Cluster: w.client, Policy: w.planned}.Plan(w.t.Context(), inputs)
 	require.NoError(w.t, err)
 	return p
 }

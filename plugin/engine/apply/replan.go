@@ -106,9 +106,10 @@ func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 // followHook plans an object again that a hook has replaced or deleted. The plan has announced this,
 // and the desired object is the same, so any operation is accepted.
 func (a attempt) followHook() attemptReport {
-	next := new(*a.planned)
+	asPlanned := *a.planned
+	asPlanned.Hook.Precedes = false
+	next := &asPlanned
 	var err error
-	next.Hook.Precedes = false
 	if next.MappingKnown { // otherwise the plan creates it, which also works after a hook
 		next, err = a.exec.Planner.Replan(a.requests, a.planned)
 	}

@@ -3,21 +3,21 @@
 //
 // Flow:
 //
-//	desired objects ─┐                 ┌─ report.New ─→ printers, saved plans
-//	records ─────────┼─ planner ─→ Plan┤
-//	live objects ────┘                 └─ order.ForPlan ─→ apply
+//	planner.Inputs ─ planner ─→ Plan ─┬─ checks ─→ Review ─ report.New ─→ printers, saved plans
+//	                                  └─ order.ForPlan ─→ apply
 //
 // Invariants:
 //
 //   - Plan holds bodies and secrets and can't be marshalled. Package report makes its masked,
 //     versioned, serialisable form. Printers may only use that form.
+//   - Only the planner writes a Plan. Findings and obstacles belong to its [Review].
 //   - Only [Object.SetOp] changes an operation. It drops the requests that the operation doesn't
 //     send.
 //   - [Change] defines when two plans of an object are the same.
 //
 // # Packages below
 //
-//	planner    makes a plan. prepare.go, adjust.go and complete.go list its steps
+//	planner    makes a plan. rule_lists.go has its rules, and complete.go its later phases
 //	compare    finds the fields that differ
 //	check      checks new objects against their schema
 //	takeover   takes fields over from kubectl, Helm and kapp

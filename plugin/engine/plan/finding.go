@@ -259,12 +259,3 @@ func (list Findings) Messages() (messages []string) {
 func (o *Object) AddFinding(f Finding) {
 	o.Findings = append(slices.Clip(o.Findings), f.About(o.Ref))
 }
-
-// PrependFindings puts findings from before the comparison in front of those of the plan.
-func (p *Plan) PrependFindings(earlier Findings) {
-	p.Findings = slices.Concat(earlier, p.Findings)
-	for i, f := range earlier {
-		p.Findings[i].Message = p.Masker.Scrub(f.Message)
-		p.Findings[i].Predicate = p.Masker.Scrub(f.Predicate)
-	}
-}

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // Masking has the facts about an object's secrets that mask rules can't find.
@@ -32,27 +33,39 @@ func (o *Object) MaskRules(config *rules.Config) []mask.Rule {
 	return slices.Concat(rules.MaskRulesFor(config, o.Desired.Body, o.Live, o.Diff.Before), o.recordRules(), o.hideUnknownSettings())
 }
 
-// HideReplacedValues masks the live texts that the plan changes or removes, except images. Use it if the secrets from which
-// the live objects were rendered are unknown.
-func (p *Plan) HideReplacedValues() {
+// WithoutReplacedValues returns a plan for display that masks the live texts which p changes or removes, except images.
+// Use it if the secrets from which the live objects were rendered are unknown.
+func (p *Plan) WithoutReplacedValues() *Plan {
+	out := *p
+	out.Objects = slice.Map(p.Objects, hideReplacedValues)
+	out.Hooks = slice.Map(p.Hooks, hideReplacedValues)
+	return &out
+}
+
+func hideReplacedValues(planned *Object) *Object {
 	var finder fields.Finder
-	for _, o := range slices.Concat(p.Objects, p.Hooks) {
-		o.Masking.Unknown = true
-		for _, earlier := range []*Object{o.Predecessor, o.Similar} {
-			if earlier != nil {
-				earlier.Masking.Unknown = true
-			}
+	var replaced []object.Path
+	for _, d := range planned.Differences {
+		path := maskPath(d.At)
+		_, wasText := finder.Lookup(planned.Live, d.At).V.(string)
+		if wasText && path[len(path)-1] != "image" {
+			replaced = append(replaced, path)
 		}
-		var replaced []object.Path
-		for _, d := range o.Differences {
-			path := maskPath(d.At)
-			_, wasText := finder.Lookup(o.Live, d.At).V.(string)
-			if wasText && path[len(path)-1] != "image" {
-				replaced = append(replaced, path)
-			}
-		}
-		o.Masking.Recorded = append(o.Masking.Recorded, mask.HidePaths(o.Ref, replaced)...)
 	}
+	o := withUnknownSecrets(planned)
+	o.Predecessor = withUnknownSecrets(o.Predecessor)
+	o.Similar = withUnknownSecrets(o.Similar)
+	o.Masking.Recorded = slices.Concat(o.Masking.Recorded, mask.HidePaths(o.Ref, replaced))
+	return o
+}
+
+func withUnknownSecrets(o *Object) *Object {
+	if o == nil {
+		return nil
+	}
+	out := *o
+	out.Masking.Unknown = true
+	return &out
 }
 
 // Masker returns the masker of the run with MaskRules.

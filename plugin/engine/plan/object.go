@@ -63,7 +63,7 @@ type Object struct {
 	// BlocksNothing is set for a new webhook configuration that only matches custom kinds without objects.
 	BlocksNothing bool
 
-	// Any step may change the verdict with SetOp, Fail, RefuseUnless or HoldBack. It may add findings and masking.
+	// Any phase of the planner may change the verdict with SetOp, Fail, RefuseUnless or HoldBack, and add findings.
 
 	// Err is set for OpError.
 	Op     Op

@@ -93,8 +93,8 @@ type Loss struct {
 	Dependents []Dependent
 	// MayLoseClaims is set if the deletion may also delete claims that Dependents lacks.
 	MayLoseClaims bool
-	// ScaledClaims is set for a StatefulSet whose rollback is refused, because it would delete these claims.
-	ScaledClaims []object.Ref
+	// RetainedClaims names the PVCs that a StatefulSet keeps, because a rule has given it "whenScaled: Retain".
+	RetainedClaims []string
 	// Contents has the data in a deleted Namespace or CustomResourceDefinition, also if a record lists it.
 	Contents Contents
 	// HasFinalizedObjects is set if a controller must help to delete the objects of a CRD, or those in Finalized.
@@ -114,7 +114,7 @@ type Loss struct {
 	}
 }
 
-// Hook relates an object to the hooks of charts. The planner knows no hooks, so the caller that runs them sets it.
+// Hook relates an object to the hooks of charts. The rules of the caller that runs them set it.
 type Hook struct {
 	// Events are the events at which the object runs as a hook.
 	Events []string

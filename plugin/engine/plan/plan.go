@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -24,7 +23,7 @@ const APIVersion = "tazuna.pepabo.com/v1alpha1"
 const DefaultFieldManager = "tazuna"
 
 // Plan describes the operations of a run and the bodies to send. It holds secrets, so it can't be
-// marshalled. Use package report for any output.
+// marshalled. Use package report for any output. Only the planner writes it.
 type Plan struct {
 	// Actor has read the cluster for the plan.
 	Actor   Actor
@@ -57,12 +56,8 @@ type Plan struct {
 	OrderErr error
 	// DeletionExcess says why --max-prune refuses all deletions. It is usually empty.
 	DeletionExcess string
-	// Findings has the effects and the remarks, except those that an Object has itself.
-	Findings Findings
-	// Obstacles are set by the command that judges the plan. Operation is the command that would run it, such as
-	// "apply". It is empty if another tool would.
-	Obstacles Obstacles
-	Operation string
+	// Remarks are the findings of the planner and its rules, except those that an Object has itself. A Review starts with them.
+	Remarks Findings
 	// FailOn names the findings that stop the run.
 	FailOn failon.List
 	// RestartsStale is the value of --restart-stale. It is nil if the command lacks that flag.
@@ -223,19 +218,4 @@ func (p *Plan) NeedsHashKey() bool {
 		}
 	}
 	return false
-}
-
-// Rehash recomputes the content hashes with a newly created key.
-func (p *Plan) Rehash(h mask.Hasher) error {
-	for _, o := range p.Objects {
-		if o.Desired.Body == nil {
-			continue
-		}
-		hash, err := h.Content(o.Desired.Body)
-		if err != nil {
-			return fmt.Errorf("hash %s: %w", o.Ref, err)
-		}
-		o.ContentHash = hash
-	}
-	return nil
 }

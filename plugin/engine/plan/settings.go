@@ -47,21 +47,19 @@ func (s *SettingsSchemas) FindSecrets(ctx context.Context, app map[string]any) (
 	return hideSettings(paths), published != nil && (!isConverted || len(paths) == 0)
 }
 
-// AddMasking limits the masking of Applications to the settings that their schemas mark.
-func (s *SettingsSchemas) AddMasking(ctx context.Context, objects []*Object) {
-	for _, o := range objects {
-		if !kinds.IsApplication(o.Ref) {
-			continue
-		}
-		desired, knowsDesired := s.FindSecrets(ctx, o.Desired.Body)
-		live, knowsLive := s.FindSecrets(ctx, o.Live)
-		o.Masking.Recorded = slices.Concat(o.Masking.Recorded, desired, live)
-		o.Masking.KnowsSettings = knowsDesired && knowsLive
-		if !o.Masking.KnowsSettings && o.Op != OpNone {
-			o.AddFinding(Note(TypeSecret,
-				"all strings of its settings are masked, because their schema can't be read"))
-		}
+// WithMasking limits the masking of an Application to the settings that its schema marks.
+func (s *SettingsSchemas) WithMasking(ctx context.Context, o Object) Object {
+	if !kinds.IsApplication(o.Ref) {
+		return o
 	}
+	desired, knowsDesired := s.FindSecrets(ctx, o.Desired.Body)
+	live, knowsLive := s.FindSecrets(ctx, o.Live)
+	o.Masking.Recorded = slices.Concat(o.Masking.Recorded, desired, live)
+	o.Masking.KnowsSettings = knowsDesired && knowsLive
+	if !o.Masking.KnowsSettings && o.Op != OpNone {
+		o.AddFinding(Note(TypeSecret, "all strings of its settings are masked, because their schema can't be read"))
+	}
+	return o
 }
 
 // hideUnknownSettings selects all strings in the settings of an Application, unless their schema is known.

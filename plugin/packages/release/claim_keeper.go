@@ -14,10 +14,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
@@ -37,49 +35,51 @@ func (s *Service) newClaimKeeper(id identity) *claimKeeper {
 	return &claimKeeper{Service: s, id: id, kept: sets.New[string](), dropped: sets.New[string]()}
 }
 
-// spare changes a stage so that it deletes no claim that must stay. A StatefulSet gives up its claims first. Any
-// other operation leaves the plan, because an operator may delete its claims without an owner reference too.
-// spare returns these operations.
-func (k *claimKeeper) spare(ctx context.Context, st *stage) (spared []*plan.Object, _ error) {
-	for _, o := range st.plan.Objects {
-		if o.Op == plan.OpReplace && st.rules[o.Ref].Deletes(nelm.BeforeCreation) { // the planner didn't know that
-			if err := k.findDependents(ctx, st, o); err != nil {
+// keepClaims returns the rule by which a stage deletes no claim that must stay. A StatefulSet gives up its claims first.
+// Any other operation leaves the plan, because an operator may delete its claims without an owner reference too.
+func (k *claimKeeper) keepClaims(st *stage) planner.Rule {
+	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+		for _, o := range d.Plan.Objects {
+			claims, err := k.selectKept(ctx, o.NameLostClaims())
+			if err != nil {
 				return nil, err
 			}
+			k.kept.Insert(claims...)
+			if o.Op == plan.OpDelete {
+				k.dropped.Insert(claims...)
+			}
+			mustKeep := len(claims) > 0 || (o.Loss.MayLoseClaims && !k.isFinal)
+			switch {
+			case canDetachClaims(o) && (mustKeep || !k.isFinal):
+				st.detached = append(st.detached, o)
+				decided = append(decided, forgetDependents(o, claims)...)
+			case mustKeep:
+				st.spared = append(st.spared, o)
+				k.warnAboutOwner(o)
+				decided = append(decided, planner.TakeOut(o))
+			}
 		}
-		claims, err := k.selectKept(ctx, o.NameLostClaims())
-		if err != nil {
-			return nil, err
-		}
-		k.kept.Insert(claims...)
-		if o.Op == plan.OpDelete {
-			k.dropped.Insert(claims...)
-		}
-		mustKeep := len(claims) > 0 || (o.Loss.MayLoseClaims && !k.isFinal)
-		switch {
-		case canDetachClaims(o) && (mustKeep || !k.isFinal):
-			st.detached = append(st.detached, o)
-			forgetDependents(o, claims)
-		case mustKeep:
-			spared = append(spared, o)
-			k.warnAboutOwner(o)
-		}
+		return decided, nil
 	}
-	st.plan.Objects = slice.Reject(st.plan.Objects, func(o *plan.Object) bool { return slices.Contains(spared, o) })
-	return spared, nil
 }
 
-// findDependents walks a deletion that no plan has checked.
-func (k *claimKeeper) findDependents(ctx context.Context, st *stage, o *plan.Object) error {
-	if !deletion.MayHoldData(o.Ref) || isClaim(o.Ref) {
-		return nil
+// findDependents returns the rule that walks the deletions which the gate hasn't seen.
+func findDependents(isUnchecked func(*plan.Object) bool) planner.Rule {
+	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+		for _, o := range d.Plan.Objects {
+			if !isUnchecked(o) || !deletion.MayHoldData(o.Ref) || isClaim(o.Ref) {
+				continue
+			}
+			gate := d.NewGate()
+			gate.Desired = nil // a delete policy spares nothing for them
+			report, err := gate.DescribeHook(ctx, d.Plan, o)
+			if err != nil {
+				return nil, fmt.Errorf("look for the PVCs of %s: %w", o.Ref.Brief(), err)
+			}
+			decided = append(decided, planner.SetLoss(o, report.Loss), planner.Remark(report.Findings...))
+		}
+		return decided, nil
 	}
-	settings := planner.Planner{Cluster: k.Cluster, Policy: newPolicy(k.id, st)}
-	o.Loss.Dependents = nil
-	if err := settings.NewGate(pods.NewReader(k.Cluster), nil).DescribeHook(ctx, st.plan, o); err != nil {
-		return fmt.Errorf("look for the PVCs of %s: %w", o.Ref.Brief(), err)
-	}
-	return nil
 }
 
 // selectKept returns the claims that must stay. An unreadable claim counts as bound.
@@ -112,11 +112,12 @@ func (k *claimKeeper) warnAboutOwner(o *plan.Object) {
 }
 
 // forgetDependents keeps the views of a plan from announcing the deletion of claims that stay.
-func forgetDependents(o *plan.Object, claims []string) {
-	o.Loss.Dependents = slice.Reject(o.Loss.Dependents, func(d plan.Dependent) bool {
+func forgetDependents(o *plan.Object, claims []string) planner.Decision {
+	loss := o.Loss
+	loss.Dependents = slice.Reject(loss.Dependents, func(d plan.Dependent) bool {
 		return isClaim(d.Ref()) && slices.Contains(claims, d.Name)
 	})
-	o.Findings = slice.Reject(o.Findings, func(f plan.Finding) bool { return f.Type == plan.TypeDeletion })
+	return planner.Decision{planner.SetLoss(o, loss), planner.DropNotes(o, plan.TypeDeletion)}
 }
 
 // listClaims returns the claims of the release's namespace, or none if the controller may not list them.

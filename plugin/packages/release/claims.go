@@ -12,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -42,8 +44,9 @@ func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bo
 	if err != nil {
 		return false, err
 	}
-	st, _, err := s.compareStage(ctx, r.id, stage{name: nelm.Main}, nil, entriesFor(append(listed, unlisted...), nil, nil))
-	if err != nil {
+	keeper := s.newClaimKeeper(r.id)
+	st := newStage(nelm.Main, nil)
+	if err := keeper.compareStage(ctx, st, keeper.newInputs(st), nil, entriesFor(append(listed, unlisted...), nil, nil)); err != nil {
 		return false, err
 	}
 	losesClaims := func(o *plan.Object) bool { return o.Loss.MayLoseClaims || len(o.ListLostClaims()) > 0 }
@@ -66,21 +69,29 @@ func (r Request) listUnknownAPIs() string {
 	return strings.Join(r.UnknownAPIs(), ", ")
 }
 
-// spareData removes from a stage the deletions that rest on a guess, or that would lose data. Their objects stay in
-// the release.
-func (u *upgrade) spareData(ctx context.Context, st *stage) error {
-	apis := u.listUnknownAPIs()
-	isGuessed := func(o *plan.Object) bool { return o.Op == plan.OpDelete && apis != "" }
-	guessed := slice.Filter(st.plan.Objects, isGuessed)
-	st.plan.Objects = slice.Reject(st.plan.Objects, isGuessed)
-	for _, o := range guessed {
-		u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer", o.Ref.Brief(), apis)})
+// keepGuessed returns the rule that takes the deletions out of a stage that rest on a guess.
+func (u *upgrade) keepGuessed(st *stage) planner.Rule {
+	return func(_ context.Context, d *planner.Draft) (planner.Decision, error) {
+		apis := u.listUnknownAPIs()
+		guessed := slice.Filter(d.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpDelete && apis != "" })
+		for _, o := range guessed {
+			u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer", o.Ref.Brief(), apis)})
+		}
+		st.spared = append(st.spared, guessed...)
+		return planner.Decision{planner.TakeOut(guessed...)}, nil
 	}
-	spared, err := u.keeper.spare(ctx, st)
-	if err != nil {
-		return err
+}
+
+// recordKept gives the revision the objects and the claims that the rules have kept in a stage.
+func (u *upgrade) recordKept(st *stage, parts []part) {
+	for _, o := range slices.Concat(st.plan.Objects, st.spared) {
+		if claims := o.Loss.RetainedClaims; len(claims) > 0 {
+			u.keeper.kept.Insert(claims...)
+			u.keeper.dropped.Insert(claims...)
+			u.rewrite(parts, o.Ref, kinds.WithRetainedClaims)
+		}
 	}
-	for _, o := range slices.Concat(guessed, spared) {
+	for _, o := range st.spared {
 		recorded := u.findRecorded(o.Ref)
 		if o.Op == plan.OpDelete && recorded.Body != nil {
 			u.spared = append(u.spared, recorded)
@@ -91,7 +102,6 @@ func (u *upgrade) spareData(ctx context.Context, st *stage) error {
 			u.keeper.kept.Insert(ref.Name)
 		}
 	}
-	return nil
 }
 
 func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {

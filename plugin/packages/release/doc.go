@@ -14,7 +14,7 @@
 //	    ├ arrange: assign objects to stages               arrange.go
 //	    ├ one plan per stage (planner.Planner)               stage.go, order.go
 //	    │   without the deletions of bound claims         claim_keeper.go, scaled_claims.go, detach_claims.go
-//	    │   with one writer on each claim                 single_writer.go
+//	    │   with the annotations of Nelm                  rule_annotations.go
 //	    │   with warnings about new passwords             replaced_passwords.go
 //	    ├ Request.Begun gets the plans as one             joined_plan.go
 //	    ├ write revision N+1 as pending
@@ -33,7 +33,7 @@
 //
 // A release changes the objects of the request, objects that an earlier revision lists and
 // this one doesn't, and its own Secrets. All changes go through packages plan and apply,
-// with the policy for packages (planner.PackagePolicy).
+// with the rules for packages (stage.go).
 //
 // Users of the namespace can write the Secrets of the release. So the controller signs each
 // revision. Its own namespace holds the key, and the number of the newest revision of every

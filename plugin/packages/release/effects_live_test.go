@@ -45,8 +45,8 @@ func TestOnlyDevSendsRequestsForEffects(t *testing.T) {
 	w.service.Cluster = counter
 	movePort := func(port string) {
 		request := w.request(strings.Replace(service, "80", port, 1))
-		var planned *plan.Plan
-		request.Begun = func(_ int, _ time.Time, p *plan.Plan) { planned = p }
+		var planned *plan.Review
+		request.Begun = func(_ int, _ time.Time, p *plan.Review) { planned = p }
 		_, err := w.service.Upgrade(t.Context(), request)
 		require.NoError(t, err)
 		require.Len(t, planned.Objects, 1)

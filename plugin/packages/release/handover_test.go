@@ -13,5 +13,5 @@ import (
 func TestFailedReadForAHandoverStopsTheStage(t *testing.T) {
 	unread := errors.New("timeout")
 	service := &plan.Object{Ref: object.Ref{Kind: "Service", Name: "web"}, Op: plan.OpUpdate, Handover: plan.Handover{ReadErr: unread}}
-	require.ErrorIs(t, applyPackageRules(&plan.Plan{Objects: []*plan.Object{service}}, nil, identity{}), unread)
+	require.ErrorIs(t, (&stage{plan: &plan.Plan{Objects: []*plan.Object{service}}}).findFaults(), unread)
 }

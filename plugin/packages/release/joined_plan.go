@@ -8,8 +8,8 @@ import (
 )
 
 // joinStages returns one plan with all objects of an upgrade, including its hooks. Only dev gets findings.
-func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
-	joined := &plan.Plan{Context: u.Cluster.Context()}
+func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Review {
+	joined := plan.Plan{Context: u.Cluster.Context()}
 	hooks := u.arranged.hooks()
 	for _, st := range stages {
 		for _, o := range st.plan.Objects {
@@ -19,10 +19,11 @@ func (u *upgrade) joinStages(ctx context.Context, stages []*stage) *plan.Plan {
 			joined.Objects = append(joined.Objects, o)
 		}
 	}
+	review := plan.NewReview(&joined)
 	if u.IsDev {
-		joined.Findings = u.listFindings(ctx, stages)
+		review.Findings = u.listFindings(ctx, stages)
 	}
-	return joined
+	return review
 }
 
 // markAsHook drops the planner's notes, which take a hook for an object that the release will track.
@@ -34,11 +35,8 @@ func markAsHook(o plan.Object, event string) *plan.Object {
 
 // listFindings returns the findings of a comparison. It sends requests.
 func (u *upgrade) listFindings(ctx context.Context, stages []*stage) plan.Findings {
-	merged := &plan.Plan{Context: u.Cluster.Context()}
-	for _, st := range stages {
-		u.merge(merged, st, true)
-	}
-	u.addEffects(ctx, merged)
+	merged := u.merge(plan.Plan{Context: u.Cluster.Context()}, stages, true)
+	merged.Findings.Add(u.findEffects(ctx, merged.Plan)...)
 	announcesHook := func(f plan.Finding) bool { return f.Type == plan.TypeApplication && !f.IsMistake() }
 	findings := slice.Reject(merged.Findings, announcesHook)
 	for _, e := range u.abandoned {

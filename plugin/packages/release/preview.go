@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"helm.sh/helm/v4/pkg/release/common"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/effects"
@@ -14,13 +15,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
 // nothing. A problem that would make Upgrade fail is shown as the operation of its object
 // (blocked, refuse, error) or in Plan.OrderErr. Notes say whether an upgrade is necessary
 // and which hooks would run.
-func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
+func (s *Service) Preview(ctx context.Context, r Request) (*plan.Review, error) {
 	if err := r.check(); err != nil {
 		return nil, err
 	}
@@ -33,7 +35,7 @@ func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
 	return merged, nil
 }
 
-func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
+func (u *upgrade) preview(ctx context.Context) (*plan.Review, error) {
 	if err := u.read(ctx); err != nil {
 		return nil, err
 	}
@@ -55,28 +57,20 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	merged := &plan.Plan{
-		Actor:    plan.Controller,
-		Context:  u.Cluster.Context(),
-		OrderErr: planErr,
-	}
-	merged.Findings.AddEach(plan.SeverityCaution, plan.TypeApplication, u.outcome.Warnings)
-	merged.Findings.Add(plan.Note(plan.TypeApplication, "%s", u.whyPreview(due)))
-	for _, st := range stages {
-		u.merge(merged, st, due)
-	}
+	merged := u.merge(plan.Plan{Actor: plan.Controller, Context: u.Cluster.Context(), OrderErr: planErr}, stages, due)
+	var first plan.Findings
+	first.AddEach(plan.SeverityCaution, plan.TypeApplication, u.outcome.Warnings)
+	first.Add(plan.Note(plan.TypeApplication, "%s", u.whyPreview(due)))
+	merged.PrependFindings(first)
 	unused, err := u.findUnusedClaims(ctx, stages)
 	if err != nil {
 		return nil, err
 	}
-	merged.Findings.Add(unused...)
-	u.addEffects(ctx, merged)
+	merged.Findings = slices.Concat(merged.Findings, unused, u.findEffects(ctx, merged.Plan))
 	return merged, ctx.Err()
 }
 
-// addEffects moves the deletions of merged stages to the end, and adds the effects on the cluster.
-func (u *upgrade) addEffects(ctx context.Context, merged *plan.Plan) {
-	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
+func (u *upgrade) findEffects(ctx context.Context, merged *plan.Plan) plan.Findings {
 	var hooks []plan.HookRun
 	for _, p := range u.arranged.parts {
 		if p.hook != nil && p.rules.During(u.action()) {
@@ -84,8 +78,7 @@ func (u *upgrade) addEffects(ctx context.Context, merged *plan.Plan) {
 		}
 	}
 	finder := effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}
-	merged.Findings.Add(finder.Find(ctx, merged)...)
-	merged.Findings.Add(effects.CheckAnnotations(merged)...)
+	return append(finder.Find(ctx, merged), effects.CheckAnnotations(merged)...)
 }
 
 func rankRemoved(o *plan.Object) int {
@@ -111,37 +104,39 @@ func (u *upgrade) whyPreview(due bool) string {
 	return "no upgrade is due: " + u.outcome.Why + ". Manual changes stay until the next upgrade"
 }
 
-// merge adds the objects of a stage to the plan. Hooks become notes.
-func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
-	hooks := map[object.Ref]bool{}
-	for _, p := range u.arranged.partsAt(u.action(), st.name) {
-		if p.hook != nil {
+// merge shows the objects of all stages as one plan, with the deletions last. Hooks become notes.
+func (u *upgrade) merge(merged plan.Plan, stages []*stage, due bool) *plan.Review {
+	var findings plan.Findings
+	for _, st := range stages {
+		hooks := sets.New[object.Ref]()
+		for _, p := range slice.Filter(u.arranged.partsAt(u.action(), st.name), func(p part) bool { return p.hook != nil }) {
 			ref := p.object.Ref()
-			hooks[ref] = true
+			hooks.Insert(ref)
 			if due {
-				into.Findings.Add(plan.Note(plan.TypeApplication, "hook %s-%s: %s", st.name, u.action(), ref.Brief()).About(ref))
+				findings.Add(plan.Note(plan.TypeApplication, "hook %s-%s: %s", st.name, u.action(), ref.Brief()).About(ref))
 			}
 		}
-	}
-	for _, o := range st.plan.Objects {
-		if hooks[o.Ref] {
-			continue
+		for _, o := range slice.Reject(st.plan.Objects, func(o *plan.Object) bool { return hooks.Has(o.Ref) }) {
+			if !due && o.Op == plan.OpReplace && len(o.Differences) == 0 && st.rules[o.Ref].Deletes(nelm.BeforeCreation) {
+				unchanged := *o
+				unchanged.SetOp(plan.OpNone, "") // only an upgrade recreates it
+				o = &unchanged
+			}
+			merged.Objects = append(merged.Objects, o)
 		}
-		if !due && o.Op == plan.OpReplace && len(o.Differences) == 0 && st.rules[o.Ref].Deletes(nelm.BeforeCreation) {
-			o.SetOp(plan.OpNone, "") // only an upgrade recreates it
-		}
-		into.Objects = append(into.Objects, o)
+		merged.Leftover = append(merged.Leftover, st.plan.Leftover...)
+		findings.Add(st.plan.Remarks...)
+		findings.AddEach(plan.SeverityCaution, plan.TypeOrder, st.order.warnings)
 	}
-	into.Leftover = append(into.Leftover, st.plan.Leftover...)
-	into.Findings.Add(st.plan.Findings...)
-	into.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, st.order.warnings)
+	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
+	return &plan.Review{Plan: &merged, Findings: findings}
 }
 
 // compare plans all stages as far as possible. planErr has the reasons, other than faults of
 // single objects, why the upgrade would fail before it writes anything.
 func (u *upgrade) compare(ctx context.Context) (stages []*stage, planErr, err error) {
 	var all []error
-	stages, err = u.eachStage(ctx, func(st *stage, _ error) error {
+	stages, err = u.eachStage(ctx, func(st *stage) error {
 		if slices.ContainsFunc(st.plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpError }) {
 			return nil // a plan with errors has no order
 		}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -27,10 +28,10 @@ import (
 // minPasswordBytes keeps a short value of a hook, such as "true", from being found in each password.
 const minPasswordBytes = 6
 
-// warnAboutPasswords adds a warning for each Secret of a stage in which a hook or a template replaces a generated
+// warnAboutPasswords is the rule that adds a warning for each Secret of a stage in which a hook or a template replaces a generated
 // password, if a workload with a bound claim reads it. A hook may have changed the database too, so the upgrade goes on.
-func (u *upgrade) warnAboutPasswords(ctx context.Context, st *stage) error {
-	for _, o := range st.plan.Objects {
+func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	for _, o := range d.Plan.Objects {
 		if o.Live == nil || !o.Op.Writes() || !object.IsSecret(o.Desired.Body) {
 			continue
 		}
@@ -41,7 +42,7 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, st *stage) error {
 		}
 		reader, claim, err := u.findReaderWithData(ctx, o.Ref)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if claim == "" {
 			continue
@@ -52,16 +53,16 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, st *stage) error {
 			author = "a template"
 			keys, err = u.findGeneratedKeys(ctx, &unstructured.Unstructured{Object: o.Live}, desired)
 			if err != nil {
-				return err
+				return nil, err
 			}
 		}
 		if len(keys) > 0 {
-			st.plan.Findings.Add(plan.Warning(failon.TypeGeneratedValue,
+			decided = append(decided, planner.Remark(plan.Warning(failon.TypeGeneratedValue,
 				"%s: %s replaces %s by a new value, but %s may need the old one for its data in PVC %s. Keep the live value: %s",
-				o.Ref.Brief(), author, wording.List(keys, maxNamedObjects), reader.Brief(), claim, manual.PackagePasswords).About(o.Ref))
+				o.Ref.Brief(), author, wording.List(keys, maxNamedObjects), reader.Brief(), claim, manual.PackagePasswords).About(o.Ref)))
 		}
 	}
-	return nil
+	return decided, nil
 }
 
 // listReplacedPasswords leaves out the certificates, and the private keys that are renewed with theirs.

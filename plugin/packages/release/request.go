@@ -46,7 +46,7 @@ type Request struct {
 	Progress func(api.Tracking)
 	// Begun receives the plan of a new revision, before it is applied. The plan only has findings if
 	// Service.IsDev is set. Begun may be nil.
-	Begun func(revision int, deadline time.Time, p *plan.Plan)
+	Begun func(revision int, deadline time.Time, p *plan.Review)
 	// HookValues are stored with a new revision: see Service.SavedValues.
 	HookValues []byte
 }

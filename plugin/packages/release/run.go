@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -58,7 +59,7 @@ func (r *runner) runStages(ctx context.Context, stages []*stage) error {
 // runStage runs one stage.
 func (r *runner) runStage(ctx context.Context, index int, st *stage) error {
 	r.warnings = append(r.warnings, st.order.warnings...)
-	r.warnings = append(r.warnings, st.plan.Findings.Mistakes().Messages()...)
+	r.warnings = append(r.warnings, st.plan.Remarks.Mistakes().Messages()...)
 	if err := r.detach(ctx, st); err != nil {
 		return err
 	}
@@ -129,7 +130,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 			RequireAllReady: st.requireAllReady,
 			IgnoreUnchanged: true,
 			Propagation:     "Foreground",
-			Guards:          newPolicy(r.id, st).Guards,
+			Guards:          r.id.listGuards(),
 			OwnerLabel:      api.LabelInstance,
 		},
 	}
@@ -232,13 +233,13 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 	if len(r.swept) == 0 || ctx.Err() != nil {
 		return nil
 	}
-	p := &plan.Plan{}
+	var deletions []*plan.Object
 	for _, o := range r.swept {
 		live, err := r.Cluster.Get(ctx, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 		if err != nil {
 			continue // deleted, or the next run finds it
 		}
-		p.Objects = append(p.Objects, &plan.Object{
+		deletions = append(deletions, &plan.Object{
 			Manifest:        r.id.name,
 			Ref:             o.Ref,
 			Key:             o.Key,
@@ -252,7 +253,8 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 			Ownership:       plan.Ownership{Marks: r.id.marks()},
 		})
 	}
-	if err := r.keepSweptClaims(ctx, &stage{plan: p}); err != nil {
+	p, err := r.keepSweptClaims(ctx, deletions)
+	if err != nil {
 		return err
 	}
 	graph, err := order.ForPlan(p.Objects, nil)
@@ -275,16 +277,15 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 }
 
 // keepSweptClaims passes the deletions of delete policies through the keeper, as planStage does for other deletions.
-func (r *runner) keepSweptClaims(ctx context.Context, st *stage) error {
-	for _, o := range st.plan.Objects {
-		if err := r.keeper.findDependents(ctx, st, o); err != nil {
-			return err
-		}
+func (r *runner) keepSweptClaims(ctx context.Context, deletions []*plan.Object) (_ *plan.Plan, err error) {
+	st := &stage{}
+	inputs := r.keeper.newInputs(st)
+	inputs.RuleList.Finish = []planner.Rule{findDependents(func(*plan.Object) bool { return true }), r.keeper.keepClaims(st)}
+	st.plan, err = r.newPlanner(st).Finish(ctx, plan.Plan{Objects: deletions}, inputs)
+	if err != nil {
+		return nil, err
 	}
-	if _, err := r.keeper.spare(ctx, st); err != nil {
-		return err
-	}
-	return r.detach(ctx, st)
+	return st.plan, r.detach(ctx, st)
 }
 
 // TimeoutError means that an apply has exceeded its time limit.

@@ -5,34 +5,19 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// retainScaledClaims keeps an upgrade from deleting data. A StatefulSet with "whenScaled: Delete" loses
-// claims when it is scaled down, so that field becomes Retain. Later upgrades repeat this while the claims exist.
-//
-// The function edits parts and u.Objects, and adds to u.keeper. If it returns true, the caller must plan again.
-func (u *upgrade) retainScaledClaims(ctx context.Context, st *stage, parts []part) (hasChanged bool, _ error) {
-	for _, o := range st.plan.Objects {
-		var names []string
-		for _, claim := range o.ListScaledClaims() {
-			names = append(names, claim.Name)
-		}
-		claims, err := u.keeper.selectKept(ctx, names)
-		if err != nil {
-			return false, err
-		}
-		claims = append(claims, u.listFormerlyKept(ctx, o.Desired.Body)...)
-		if len(claims) == 0 {
-			continue
-		}
-		hasChanged = true
-		u.keeper.kept.Insert(claims...)
-		u.keeper.dropped.Insert(claims...)
-		u.rewrite(parts, o.Ref, kinds.WithRetainedClaims)
+// selectRetained is the Select of planner.ClaimRetention. Deckhouse would let a StatefulSet delete these claims. They stay
+// retained in later revisions too, until they are deleted, or get a Pod again.
+func (u *upgrade) selectRetained(ctx context.Context, o *plan.Object, lost []string) ([]string, error) {
+	claims, err := u.keeper.selectKept(ctx, lost)
+	if err != nil {
+		return nil, err
 	}
-	return hasChanged, nil
+	return append(claims, u.listFormerlyKept(ctx, o.Desired.Body)...), nil
 }
 
 // listFormerlyKept returns the claims of a StatefulSet that the last revision kept, and that none of its Pods gets.

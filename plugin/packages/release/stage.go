@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // stage is a planned stage of an action.
@@ -32,95 +34,96 @@ type stage struct {
 	removesAdded bool
 	// detached are the StatefulSets that give up their claims before the stage runs.
 	detached []*plan.Object
-	// isFinal is that of the claimKeeper that the stage will pass.
-	isFinal bool
+	// spared are the operations that rules have taken out of the plan, because they would lose data.
+	spared []*plan.Object
 }
 
-// newPolicy returns the policy for planning a release.
-func newPolicy(id identity, st *stage) planner.Policy {
-	p := planner.PackagePolicy()
-	p.FindAdded = true
-	p.RemoveAdded = new(st.removesAdded)
-	p.FieldManager = fieldManager
-	p.Selector = api.LabelInstance + "=" + id.instance
-	p.Actor = plan.Controller
-	p.Guards = append(id.ownerGuards(), prune.DefaultAnnotations())
-	p.SparesClaim = func(claim map[string]any) bool { return mustStay(claim, st.isFinal) }
-	p.Strategies = nelm.Strategies(st.rules)
-	p.Foreign = func(o *plan.Object) string { return id.explainForeign(o, st.rules[o.Ref]) }
-	return p
+// newPlanner returns the planner for a release. An upgrade overwrites changes by other managers, and prunes removed
+// objects of any kind.
+func (s *Service) newPlanner(st *stage) planner.Planner {
+	policy := planner.Policy{
+		FieldManager:    fieldManager,
+		ForceConflicts:  true,
+		RecreateRuns:    true,
+		Prune:           true,
+		PruneProtected:  true,
+		PruneDependents: true,
+		RemoveAdded:     new(st.removesAdded),
+	}
+	return planner.Planner{Cluster: s.Cluster, Actor: plan.Controller, Policy: policy, Concurrency: s.Concurrency}
+}
+
+// newInputs returns the inputs of a stage without its objects. They have the list of rules for packages.
+func (k *claimKeeper) newInputs(st *stage) planner.Inputs {
+	l := planner.PackageRules(func(o *plan.Object) string { return k.id.explainForeign(o, st.rules[o.Ref]) })
+	l.ReadStrategy = nelm.Strategies(st.rules)
+	l.Guards = k.id.listGuards()
+	l.SparesClaim = func(claim map[string]any) bool { return mustStay(claim, k.isFinal) }
+	isRecreated := func(o *plan.Object) bool {
+		return o.Op == plan.OpReplace && st.rules[o.Ref].Deletes(nelm.BeforeCreation)
+	}
+	l.Finish = append(l.Finish, nelmAnnotations{k.id, st.rules}.decide, findDependents(isRecreated))
+	return planner.Inputs{RuleList: l, Selector: api.LabelInstance + "=" + k.id.instance}
+}
+
+func (id identity) listGuards() []prune.Filter {
+	return append(id.ownerGuards(), prune.DefaultAnnotations())
 }
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
 func (k *claimKeeper) planStage(ctx context.Context, name nelm.Stage, parts []part, entries []state.Entry) (*stage, error) {
-	st, planErr, err := k.compareStage(ctx, k.id, stage{name: name, isFinal: k.isFinal}, parts, entries)
-	if err != nil {
+	st := newStage(name, parts)
+	inputs := k.newInputs(st)
+	inputs.RuleList.Finish = append(inputs.RuleList.Finish, k.keepClaims(st))
+	if err := k.compareStage(ctx, st, inputs, parts, entries); err != nil {
 		return nil, err
 	}
-	if _, err := k.spare(ctx, st); err != nil {
-		return nil, err
-	}
-	return st, st.orderOrRefuse(planErr)
+	return st, st.orderOrRefuse()
 }
 
-// compareStage is planStage without the order, and keeps no claims. planErr names the objects that can't be
-// created or changed as desired.
-func (s *Service) compareStage(
-	ctx context.Context, id identity, options stage, parts []part, entries []state.Entry,
-) (st *stage, planErr, err error) {
-	st = &options
-	st.rules = map[object.Ref]nelm.Rules{}
-	input := planner.Input{
-		Manifest:         id.name,
-		DefaultNamespace: id.namespace,
-		Marks:            id.marks(),
-		Record:           state.RecordOf(id.name, entries),
-	}
+func newStage(name nelm.Stage, parts []part) *stage {
+	st := &stage{name: name, rules: map[object.Ref]nelm.Rules{}}
 	for _, p := range parts {
 		st.rules[p.object.Ref()] = p.rules
-		input.Objects = append(input.Objects, p.object)
 	}
-	result, err := planner.Planner{
-		Cluster:     s.Cluster,
-		Policy:      newPolicy(id, st),
-		Concurrency: s.Concurrency,
-	}.Plan(ctx, []planner.Input{input})
+	return st
+}
+
+// compareStage gives a stage its plan.
+func (k *claimKeeper) compareStage(ctx context.Context, st *stage, inputs planner.Inputs, parts []part, entries []state.Entry) error {
+	inputs.Manifests = []planner.Input{{
+		Manifest:         k.id.name,
+		Objects:          slice.Map(parts, func(p part) object.Object { return p.object }),
+		DefaultNamespace: k.id.namespace,
+		Marks:            k.id.marks(),
+		Record:           state.RecordOf(k.id.name, entries),
+	}}
+	result, err := k.newPlanner(st).Plan(ctx, inputs)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	st.plan = result.Plan
 	st.planner = result
-	return st, applyPackageRules(st.plan, st.rules, id), nil
+	return nil
 }
 
 // orderOrRefuse orders a stage, or returns the reason why it can't be applied.
-func (st *stage) orderOrRefuse(planErr error) (err error) {
+func (st *stage) orderOrRefuse() (err error) {
 	for _, l := range st.plan.Leftover { // the next revision wouldn't list it any more
 		return fmt.Errorf("%s %s/%s can't be deleted: %s", l.Kind, l.Namespace, l.Name, l.Reason)
 	}
-	if planErr != nil {
-		return planErr
+	if err := st.findFaults(); err != nil {
+		return err
 	}
 	st.order, err = orderStage(st.plan, st.rules, st.requireAllReady)
 	return err
 }
 
-// applyPackageRules applies the rules for packages to a plan, such as recreating and skipping objects.
-// The error names every object that can't be created or changed as desired.
-func applyPackageRules(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
+// findFaults names every object that can't be created or changed as desired.
+func (st *stage) findFaults() error {
 	var faults []error
-	var out []*plan.Object
-	for _, o := range p.Objects {
-		r, desired := rules[o.Ref]
-		if !desired {
-			setPropagation(o)
-		} else {
-			adjustObject(o, r, id)
-		}
-		if o.Op == plan.OpCreate && r.Has(nelm.SkipCreate) {
-			continue
-		}
+	for _, o := range slices.Concat(st.plan.Objects, st.spared) {
 		if o.Handover.ReadErr != nil { // its traffic might move before the new Pods are ready
 			faults = append(faults, o.Handover.ReadErr)
 		}
@@ -130,28 +133,8 @@ func applyPackageRules(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identit
 		case plan.OpBlocked, plan.OpRefuse:
 			faults = append(faults, fmt.Errorf("%s: %s", o.Ref, o.Reason))
 		}
-		out = append(out, o)
 	}
-	p.Objects = out
 	return errors.Join(faults...)
-}
-
-// adjustObject changes the operation of an object according to its rules.
-func adjustObject(o *plan.Object, r nelm.Rules, id identity) {
-	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError && id.explainForeign(o, r) == "" {
-		o.SetOp(plan.OpReplace, "")
-		o.Request.Status = nil
-	}
-	if o.Op == plan.OpReplace && r.Has(nelm.SkipRecreate) {
-		o.SetOp(plan.OpNone, "")
-	}
-}
-
-// setPropagation sets the deletion propagation from the annotations of the live object.
-func setPropagation(o *plan.Object) {
-	if r, err := nelm.Read(object.Object{Body: o.Live}); err == nil {
-		o.Strategy.Propagation = r.Propagation
-	}
 }
 
 // findLateDependencies finds objects whose Pods need an object that only a later stage creates. Such Pods

@@ -11,6 +11,7 @@ import (
 	"helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
@@ -73,7 +74,7 @@ type upgrade struct {
 	// kept and spared are the results of keepInstallOnly.
 	kept   []keptObject
 	spared []object.Object
-	// keeper has the results of spareData, which also adds to spared.
+	// keeper has the claims that the rules have kept. recordKept also adds to spared.
 	keeper *claimKeeper
 	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
 	abandoned []listedObject
@@ -242,9 +243,8 @@ func (u *upgrade) plan(ctx context.Context) ([]*stage, error) {
 	return stages, findLateDependencies(stages)
 }
 
-// eachStage compares the objects of each stage with the cluster, and calls conclude with
-// the faults of these objects.
-func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planErr error) error) ([]*stage, error) {
+// eachStage compares the objects of each stage with the cluster, and then calls conclude.
+func (u *upgrade) eachStage(ctx context.Context, conclude func(*stage) error) ([]*stage, error) {
 	all, err := u.listEntries(ctx)
 	if err != nil {
 		return nil, err
@@ -277,10 +277,12 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planEr
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
 		}
-		options := stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}
-		st, planErr, err := u.compareKeepingClaims(ctx, options, parts, entries)
+		st := newStage(name, parts)
+		st.requireAllReady = requireAllReady
+		st.removesAdded = u.endsMaintenance()
+		err := u.planObjects(ctx, st, parts, entries)
 		if err == nil {
-			err = conclude(st, planErr)
+			err = conclude(st)
 		}
 		if err != nil {
 			return nil, err
@@ -316,29 +318,17 @@ func (u *upgrade) listKnownObjects() []object.Object {
 	return known
 }
 
-// compareKeepingClaims is compareStage for a stage that deletes no bound claim.
-func (u *upgrade) compareKeepingClaims(
-	ctx context.Context, options stage, parts []part, entries []entry,
-) (st *stage, planErr, err error) {
-	st, planErr, err = u.compareStage(ctx, u.id, options, parts, entries)
-	if err != nil {
-		return nil, nil, err
-	}
-	retainsClaims, err := u.retainScaledClaims(ctx, st, parts)
-	if err != nil {
-		return nil, nil, err
-	}
-	if retainsClaims {
-		st, planErr, err = u.compareStage(ctx, u.id, options, parts, entries)
-	}
-	if err != nil {
-		return nil, nil, err
+// planObjects gives a stage its plan, with the rules that only an upgrade has.
+func (u *upgrade) planObjects(ctx context.Context, st *stage, parts []part, entries []entry) error {
+	inputs := u.keeper.newInputs(st)
+	inputs.RuleList.Revise = []planner.Rule{planner.ClaimRetention{Select: u.selectRetained}.Decide}
+	inputs.RuleList.Finish = append(inputs.RuleList.Finish, u.warnAboutPasswords, u.keepGuessed(st), u.keeper.keepClaims(st))
+	if err := u.keeper.compareStage(ctx, st, inputs, parts, entries); err != nil {
+		return err
 	}
 	u.warnAboutRecreate(st)
-	if err := u.warnAboutPasswords(ctx, st); err != nil {
-		return nil, nil, err
-	}
-	return st, planErr, u.spareData(ctx, st)
+	u.recordKept(st, parts)
+	return nil
 }
 
 // perform writes the pending revision, runs the stages and marks the revision as deployed

@@ -12,3 +12,11 @@ func Filter[S ~[]E, E any](items S, matches func(E) bool) S {
 func Reject[S ~[]E, E any](items S, matches func(E) bool) S {
 	return slices.DeleteFunc(slices.Clone(items), matches)
 }
+
+// Map returns the result of a function for each item, or nil without items.
+func Map[E, R any](items []E, convert func(E) R) (results []R) {
+	for _, item := range items {
+		results = append(results, convert(item))
+	}
+	return results
+}

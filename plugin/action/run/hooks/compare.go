@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // HiddenAnnotation has the paths of a hook's secret values as JSON. If the record lacks the hook, only the
@@ -29,20 +30,22 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, 
 	_ = h.locate(ctx) // without a mapping, no live object is compared
 	shown := h.Object.DeepCopy()
 	shown.Unstructured().SetNamespace(cmp.Or(h.namespace, shown.Namespace()))
-	var o *plan.Object
+	var found *plan.Object
 	var hidden []object.Path
 	if last != nil {
-		o = r.compareWithStored(shown, *last)
+		found = r.compareWithStored(shown, *last)
 		hidden = last.Outlines.Evident().Exclude(last.Hidden)
 	} else {
-		o, hidden = h.compareWithLive(ctx, shown)
+		found, hidden = h.compareWithLive(ctx, shown)
 	}
+	var o plan.Object
 	switch {
-	case o == nil:
-		o = planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]
-	case len(o.Differences) == 0:
+	case found == nil:
+		o = *planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]
+	case len(found.Differences) == 0:
 		return nil
 	default:
+		o = *found
 		before := mask.AnchorPaths(o.Live, hidden)
 		after := mask.AnchorPaths(shown.Body, r.Hasher.ListUnevident(shown.Body))
 		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(before, after))
@@ -50,7 +53,7 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, 
 	o.Manifest = r.Manifest
 	o.Masking.Masker = r.Masker.WithSecrets(r.Hasher.Secrets)
 	o.AddFinding(plan.Detail(plan.TypeHook, "a hook of release %s", release))
-	return o
+	return &o
 }
 
 // compareWithStored ignores the name, which often changes with each run.
@@ -64,7 +67,7 @@ func (r Runner) compareWithStored(desired object.Object, last state.HookBody) *p
 }
 
 // compareWithLive returns nil unless the live hook can be shown. hidden are the paths of its secret values.
-func (h *hook) compareWithLive(ctx context.Context, desired object.Object) (o *plan.Object, hidden []object.Path) {
+func (h *hook) compareWithLive(ctx context.Context, desired object.Object) (_ *plan.Object, hidden []object.Path) {
 	if h.mapping.GVR.Empty() {
 		return nil, nil
 	}
@@ -77,12 +80,13 @@ func (h *hook) compareWithLive(ctx context.Context, desired object.Object) (o *p
 	if err != nil || p.Objects[0].Err != nil {
 		return nil, nil
 	}
-	o = p.Objects[0]
+	o := *p.Objects[0]
 	o.SetOp(plan.OpUpdate, "") // also an immutable one, since a hook is usually replaced
-	for i, d := range o.Differences {
+	o.Differences = slice.Map(o.Differences, func(d plan.Difference) plan.Difference {
 		if d.Verdict == plan.VerdictImmutable {
-			o.Differences[i].Verdict = plan.VerdictChange
+			d.Verdict = plan.VerdictChange
 		}
-	}
-	return o, hidden
+		return d
+	})
+	return &o, hidden
 }

@@ -45,17 +45,15 @@ func (h *hook) planWrite(
 	policy := planner.ManifestPolicy()
 	policy.FieldManager = h.Policy.FieldManager
 	policy.ForceConflicts = true
-	policy.Strategies = readStrategy
+	in := planner.Input{Manifest: h.Manifest, Objects: labeled}
+	list := planner.ManifestRules()
+	list.ReadStrategy = readStrategy
 	if h.holdsSettings() && h.mayDelete(helm.BeforeCreation) { // the update must also remove the keys that Helm has applied
-		policy.Adopted = func(a compare.Author) bool { return takeover.IsEarlierTool(a) || a.IsHelmApply() }
-		policy.Replaceable = sets.New(h.ref())
+		list.IsAdopted = func(a compare.Author) bool { return takeover.IsEarlierTool(a) || a.IsHelmApply() }
+		in.Replaceable = sets.New(h.ref())
 	}
-	planned, err := planner.Planner{
-		Cluster: h.Cluster,
-		Policy:  policy,
-		Hasher:  h.Hasher,
-		Live:    live,
-	}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: labeled}})
+	settings := planner.Planner{Cluster: h.Cluster, Policy: policy, Hasher: h.Hasher}
+	planned, err := settings.Plan(ctx, planner.Inputs{Manifests: []planner.Input{in}, RuleList: list, Live: live})
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ import (
 
 // FindStorageNamespaces searches other namespaces for the releases that live workloads name, and that aren't beside
 // them. If it can't find one, it adds a remark to the plan.
-func (s Set) FindStorageNamespaces(ctx context.Context, current *plan.Plan, adopts bool) (storage.Namespaces, error) {
+func (s Set) FindStorageNamespaces(ctx context.Context, current *plan.Plan, adopts bool) (_ storage.Namespaces, findings plan.Findings, _ error) {
 	helmNamespaces := storage.Namespaces{}
 	for _, r := range s.listApplied() {
 		key := newKey(r.Release)
@@ -40,12 +40,12 @@ func (s Set) FindStorageNamespaces(ctx context.Context, current *plan.Plan, adop
 		case namespace != "":
 			helmNamespaces[key] = namespace
 		case errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err):
-			return nil, fmt.Errorf("find Helm's release %s: %w", key.Name, err)
+			return nil, nil, fmt.Errorf("find Helm's release %s: %w", key.Name, err)
 		case workload != nil:
-			current.Findings.Add(describeUnfound(r, workload.Ref, err).In(r.manifest))
+			findings.Add(describeUnfound(r, workload.Ref, err).In(r.manifest))
 		}
 	}
-	return helmNamespaces, nil
+	return helmNamespaces, findings, nil
 }
 
 // findMarkedWorkload ignores other kinds, since a claim or a Secret often outlives its release.

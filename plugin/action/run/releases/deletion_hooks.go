@@ -2,6 +2,7 @@ package releases
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -73,25 +75,26 @@ func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseH
 
 // UpdateDeletionHooks plans to write records whose hooks differ from the hooks of the charts. It
 // warns about hooks that don't run because their chart was removed from the file.
-func (s Set) UpdateDeletionHooks(current *plan.Plan) {
-	for i := range current.Manifests {
-		m := &current.Manifests[i]
+func (s Set) UpdateDeletionHooks(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	current := d.Plan
+	for _, m := range current.Manifests {
 		hooks := s.HooksToRecord(current, m.Name)
 		if hooks == nil || m.Record == nil || !m.Record.Exists {
 			continue
 		}
-		if !m.Repair.IsNeeded() && !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
-			m.Repair = plan.Repair{Reason: "the record doesn't list the deletion hooks of its charts yet"}
+		if !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
+			decided = append(decided, planner.SuggestRepair(m.Name, "the record doesn't list the deletion hooks of its charts yet"))
 		}
 		deletes := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op == plan.OpDelete }
 		if !slices.ContainsFunc(current.Objects, deletes) {
 			continue
 		}
 		for _, lost := range state.Missing(m.Record.DeleteHooks, hooks) {
-			current.Findings.Add(plan.Caution(plan.TypeHook,
-				"manifest %s: the chart of release %s was removed from the file, so its deletion hooks don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")).In(m.Name))
+			decided = append(decided, planner.Remark(plan.Caution(plan.TypeHook,
+				"manifest %s: the chart of release %s was removed from the file, so its deletion hooks don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")).In(m.Name)))
 		}
 	}
+	return decided, nil
 }
 
 // ToDestroy returns the releases of a manifest whose deletion hooks run.
@@ -134,21 +137,22 @@ func belongsToRelease(ref object.Ref, release builder.Release, all []builder.Rel
 	return HasObject(release, ref) || !slices.ContainsFunc(all, func(r builder.Release) bool { return HasObject(r, ref) })
 }
 
-// AnnounceDeletionHooks adds the hooks that destroy would run to the plan.
-func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
+// AnnounceDeletionHooks names the hooks that destroy would run.
+func (s Set) AnnounceDeletionHooks(current *plan.Plan) (findings plan.Findings) {
 	for _, built := range s.Results {
 		if current.Partial(built.Manifest) && len(s.releasesWithDeletionHooks(built.Manifest)) > 0 {
-			current.Findings.Add(plan.Note(plan.TypeHook,
+			findings.Add(plan.Note(plan.TypeHook,
 				"manifest %s: its deletion hooks don't run, because only some objects are selected",
 				built.Manifest).In(built.Manifest))
 		}
 		for _, r := range s.ToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
-				current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s of release %s",
+				findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s of release %s",
 					r.manifest, text, r.Name).In(r.manifest))
 			}
 		}
 	}
+	return findings
 }
 
 // CheckLostHooks returns an error for a destroyed manifest whose record names hooks of a release that this

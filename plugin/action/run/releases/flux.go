@@ -26,13 +26,13 @@ type fluxOwner struct {
 
 // CheckFlux reports the HelmReleases that would undo a takeover. adopts is --adopt. A plan that takes no object from
 // Flux causes no request.
-func (s Set) CheckFlux(ctx context.Context, current *plan.Plan, takeovers []Takeover, adopts bool) {
+func (s Set) CheckFlux(ctx context.Context, current *plan.Plan, takeovers []Takeover, adopts bool) plan.Findings {
 	owners := listFluxOwners(current, takeovers, adopts)
 	findings := cluster.Map(owners, func(owner fluxOwner) plan.Findings {
 		isActive, err := s.isFluxActive(ctx, owner.Controller)
 		return owner.describe(s.Commands, isActive, err)
 	})
-	current.Findings.Add(slices.Concat(findings...)...)
+	return slices.Concat(findings...)
 }
 
 // listFluxOwners returns each HelmRelease once.

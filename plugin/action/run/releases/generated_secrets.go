@@ -8,7 +8,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
@@ -124,22 +126,20 @@ func (s Set) DescribeRandomValues() (findings plan.Findings) {
 	return findings
 }
 
-// CheckGeneratedSecrets is SecretWrite.Check for an object of a plan. It adds the warnings to the plan.
-func (s Set) CheckGeneratedSecrets(ctx context.Context, p *plan.Plan, o *plan.Object) (string, error) {
+// CheckGeneratedSecrets is SecretWrite.Check as a planner.Check.
+func (s Set) CheckGeneratedSecrets(ctx context.Context, _ *planner.Draft, o *plan.Object) (string, plan.Findings, error) {
 	if o.Live == nil || o.Request.Send == nil {
-		return "", nil
+		return "", nil, nil
 	}
 	result, _ := s.findResult(o.Manifest)
 	write := SecretWrite{Manifest: o.Manifest, Ref: o.Ref, Live: o.Live, Desired: o.Request.Send, TakesRules: true, NeedsFileForRules: !s.HasTazunaFile}
-	reason, findings, err := write.Check(ctx, result.SecretGenerators)
-	p.Findings.Add(findings...)
-	return reason, err
+	return write.Check(ctx, result.SecretGenerators)
 }
 
 // CheckGeneratedHooks is CheckGeneratedSecrets for the hooks that the plan runs. They aren't objects of
-// the plan, so it returns the reason to refuse the run, or "".
-func (s Set) CheckGeneratedHooks(ctx context.Context, p *plan.Plan) (string, error) {
-	for _, r := range s.ToHook(p) {
+// the plan, so a refusal ends the run.
+func (s Set) CheckGeneratedHooks(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	for _, r := range s.ToHook(d.Plan) {
 		result, _ := s.findResult(r.manifest)
 		generators := slice.Filter(result.SecretGenerators, func(g builder.SecretGenerator) bool { return g.Release == r.Name })
 		for i, hook := range r.Hooks {
@@ -148,32 +148,32 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, p *plan.Plan) (string, err
 				continue
 			}
 			write := SecretWrite{Manifest: r.manifest, Ref: hookRef(hook, r.RunNamespace), Desired: object.FoldStringData(hook.Object.Body)}
-			reason, err := s.checkGeneratedHook(ctx, p, write, &r.Hooks[i], generators)
+			reason, findings, err := s.checkGeneratedHook(ctx, write, &r.Hooks[i], generators)
 			if err != nil {
-				return "", fmt.Errorf("hook %s: %w", write.Ref, err)
+				return nil, fmt.Errorf("hook %s: %w", write.Ref, err)
 			}
 			if reason != "" {
-				return fmt.Sprintf("hook %s: %s", write.Ref, reason), nil
+				return nil, host.Refuse("hook %s: %s", write.Ref, reason)
 			}
+			decided = append(decided, planner.Remark(findings...))
 		}
 	}
-	return "", nil
+	return decided, nil
 }
 
 // checkGeneratedHook reads the live Secret or ConfigMap of a write, and checks the write. No rule can keep the values of a hook. So
 // a hook that its author has marked to be kept gets the live ones, and so does one that has stayed with a PVC.
 func (s Set) checkGeneratedHook(
-	ctx context.Context, p *plan.Plan, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
-) (string, error) {
+	ctx context.Context, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
+) (string, plan.Findings, error) {
 	live, err := s.Client.Lookup(ctx, "v1", write.Ref.Kind, write.Ref.Namespace, write.Ref.Name)
 	if err != nil && generators[0].IsOfProgram {
-		return "", err
+		return "", nil, err
 	}
 	if err != nil {
 		unknown := write.describeUnchecked(err)
 		unknown.HasFailed = cluster.IsFailedRead(err)
-		p.Findings.Add(unknown)
-		return "", nil
+		return "", plan.Findings{unknown}, nil
 	}
 	write.Live = live
 	switch {
@@ -183,7 +183,5 @@ func (s Set) checkGeneratedHook(
 	case helm.HasKeepMark(write.Desired):
 		write = write.keepingIn(&hook.Object, "it is a hook with a keep mark")
 	}
-	reason, findings, err := write.Check(ctx, generators)
-	p.Findings.Add(findings...)
-	return reason, err
+	return write.Check(ctx, generators)
 }

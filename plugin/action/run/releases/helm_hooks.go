@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -23,9 +24,17 @@ func ForHelm(r builder.Release) Hooked {
 	return ForInstallation("", r)
 }
 
-// ShowHelmHooks adds the hooks to a plan that predicts Helm: the diffs of the changed ones, and the names of those
-// that run. deployed are the hooks of the revision that Helm starts from.
-func (r Hooked) ShowHelmHooks(current *plan.Plan, deployed []object.Object) {
+// ShowHelmHooks returns the hooks for a plan that predicts Helm: the diffs of the changed ones, and the names of those
+// that run. deployed are the hooks of the revision that Helm starts from. place gives a hook its namespace.
+func (r Hooked) ShowHelmHooks(deployed []object.Object, masker mask.Masker, place func(object.Ref) object.Ref) (work planner.HookWork) {
+	addDiff := func(release Hooked, h helm.Hook, after, before []object.Object) {
+		diff := *planner.Against(after, before, nil, nil).Objects[0]
+		if diff.Op != plan.OpNone {
+			diff.Ref = place(diff.Ref)
+			diff.Masking.Masker = masker
+			work.Diffs = append(work.Diffs, release.withEvents(diff, h))
+		}
+	}
 	stored := make([]state.HookBody, len(deployed))
 	for i, o := range deployed {
 		stored[i] = state.HookBody{Body: o.Body, Template: filepath.Base(o.Origin.File)}
@@ -40,24 +49,25 @@ func (r Hooked) ShowHelmHooks(current *plan.Plan, deployed []object.Object) {
 			renamed.Unstructured().SetNamespace(h.Object.Namespace())
 			before = append(before, renamed)
 		}
-		r.addHookDiff(current, h, []object.Object{h.Object}, before)
+		addDiff(r, h, []object.Object{h.Object}, before)
 	}
 	for i, o := range deployed {
 		h, isHook, _ := helm.ReadHook(o)
 		isOnlyForInstallation := h.IsForInstallation() && !h.IsForUpgrade() // an upgrade needn't render it
 		if isHook && !matched.Has(&stored[i]) && !isOnlyForInstallation {
-			Hooked{}.addHookDiff(current, h, nil, []object.Object{o})
+			addDiff(Hooked{}, h, nil, []object.Object{o})
 		}
 	}
-	if len(current.Hooks) > 0 {
+	if len(work.Diffs) > 0 {
 		changed := plan.Detail(plan.TypeHook, "release %s has new, changed or removed hooks", r.Name)
 		changed.IsDifference = true
-		current.Findings.Add(changed)
+		work.Findings.Add(changed)
 	}
-	r.noteHelmHooks(current)
+	work.Findings.Add(r.noteHelmHooks()...)
+	return work
 }
 
-func (r Hooked) noteHelmHooks(current *plan.Plan) {
+func (r Hooked) noteHelmHooks() (findings plan.Findings) {
 	for _, event := range []helm.Event{r.before, r.after} {
 		var names []string
 		for _, h := range r.hooksAt(event) {
@@ -65,20 +75,8 @@ func (r Hooked) noteHelmHooks(current *plan.Plan) {
 		}
 		if len(names) > 0 {
 			hooks := wording.Count(len(names), string(event)+" hook")
-			current.Findings.Add(plan.Note(plan.TypeHook, "Helm runs %s: %s", hooks, strings.Join(names, ", ")))
+			findings.Add(plan.Note(plan.TypeHook, "Helm runs %s: %s", hooks, strings.Join(names, ", ")))
 		}
 	}
-}
-
-// addHookDiff adds a hook to the plan unless both sides are equal. One side may be empty.
-func (r Hooked) addHookDiff(current *plan.Plan, h helm.Hook, after, before []object.Object) {
-	diff := planner.Against(after, before, nil, nil).Objects[0]
-	if diff.Op == plan.OpNone {
-		return
-	}
-	events, runs := r.listEvents(h)
-	diff.Hook.Events = events
-	diff.Hook.Runs = &runs
-	diff.Masking.Masker = current.Masker
-	current.Hooks = append(current.Hooks, diff)
+	return findings
 }

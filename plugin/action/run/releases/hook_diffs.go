@@ -7,6 +7,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -18,8 +19,8 @@ import (
 // HookComparer returns the diff of a hook, or nil if it has none. last is nil unless the record has the hook.
 type HookComparer func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object
 
-// showHooks names the hooks that a release runs, and adds the diffs of all changed hooks. It returns their number.
-func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
+// showHooks names the hooks that a release runs, and compares all changed hooks.
+func (s Set) showHooks(r Hooked, compare HookComparer) (work planner.HookWork) {
 	changed, _ := s.findChangedHooks(r)
 	last, _ := findRendering(s.Records[r.manifest], r.Release)
 	stored := last.UnpackHooks()
@@ -29,10 +30,7 @@ func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 		if diff == nil {
 			continue
 		}
-		events, runs := r.listEvents(h)
-		diff.Hook.Events = events
-		diff.Hook.Runs = &runs
-		current.Hooks = append(current.Hooks, diff)
+		work.Diffs = append(work.Diffs, r.withEvents(*diff, h))
 		shown = append(shown, h)
 	}
 	for _, event := range []helm.Event{r.before, r.after} {
@@ -47,27 +45,25 @@ func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 				note.Severity = plan.SeverityDetail
 				access = append(access, nameHook(h))
 			}
-			current.Findings.Add(note.In(r.manifest))
+			work.Findings.Add(note.In(r.manifest))
 		}
 		if len(access) > 0 {
-			current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hooks for permissions of release %s: %s",
+			work.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hooks for permissions of release %s: %s",
 				r.manifest, event, r.Name, wording.List(access, maxNamedHooks)).In(r.manifest))
 		}
 	}
-	return len(shown)
+	return work
 }
 
-// listEvents returns the events at which the run runs a hook. If it doesn't run, it returns all events of the hook.
-func (r Hooked) listEvents(h helm.Hook) (names []string, runs bool) {
+// withEvents gives the diff of a hook the events at which the run runs it. If it doesn't run, the diff gets all its events.
+func (r Hooked) withEvents(diff plan.Object, h helm.Hook) *plan.Object {
 	events := slice.Filter([]helm.Event{r.before, r.after}, func(e helm.Event) bool { return slices.Contains(h.Events, e) })
-	runs = len(events) > 0
-	if !runs {
+	diff.Hook.Runs = new(len(events) > 0)
+	if len(events) == 0 {
 		events = h.Events
 	}
-	for _, e := range events {
-		names = append(names, string(e))
-	}
-	return names, runs
+	diff.Hook.Events = slice.Map(events, func(e helm.Event) string { return string(e) })
+	return &diff
 }
 
 // findStoredHook returns the earlier version of a hook, or nil. all are the current hooks of its release. Many hooks

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
@@ -121,43 +122,42 @@ const maxNamedHooks = 3
 
 // AnnounceHooks adds the changed hooks and the hooks that would run to the plan. They make the run
 // write a record even if no object changes.
-func (s Set) AnnounceHooks(current *plan.Plan, compare HookComparer) {
+func (s Set) AnnounceHooks(current *plan.Plan, compare HookComparer) (decided planner.Decision) {
 	for _, r := range s.toDeploy(current) {
 		changes := s.describeChangedHooks(r)
 		for _, text := range changes {
-			current.Findings.Add(plan.Detail(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
+			decided = append(decided, planner.Remark(plan.Detail(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest)))
 		}
-		diffs := s.showHooks(current, r, compare)
+		shown := s.showHooks(r, compare)
+		var reason string
 		switch {
-		case len(changes) > 0 && diffs == len(changes):
-			setRepair(current, r.manifest, "a hook of release "+r.Name+" is new or has changed, so apply upgrades the release")
+		case len(changes) > 0 && len(shown.Diffs) == len(changes):
+			reason = "a hook of release " + r.Name + " is new or has changed, so apply upgrades the release"
 		case len(changes) > 0:
-			setRepair(current, r.manifest, wording.List(changes, maxNamedHooks)+", so apply upgrades the release")
+			reason = wording.List(changes, maxNamedHooks) + ", so apply upgrades the release"
 		case r.hasHooks() && s.Upgrades.All:
-			setRepair(current, r.manifest, "--always-write upgrades release "+r.Name)
+			reason = "--always-write upgrades release " + r.Name
 		case r.hasHooks():
-			setRepair(current, r.manifest, fmt.Sprintf("the hooks of release %s have not finished", r.Name))
+			reason = fmt.Sprintf("the hooks of release %s have not finished", r.Name)
 		}
-		markSharedObjects(current, r)
+		decided = append(decided, planner.AddHookWork(shown))
+		decided = append(decided, suggestRepair(current, r.manifest, reason)...)
+		decided = append(decided, markSharedObjects(current, r)...)
 	}
 	for _, r := range s.listApplied() {
 		if s.lacksHookHashes(r) && !current.Partial(r.manifest) {
-			setRepair(current, r.manifest, fmt.Sprintf("the record has no hashes of the hooks of release %s yet", r.Name))
+			decided = append(decided, suggestRepair(current, r.manifest, "the record has no hashes of the hooks of release "+r.Name+" yet")...)
 		}
 	}
+	return decided
 }
 
-// setRepair gives the reason to write the record of a manifest, unless the plan already writes it.
-func setRepair(current *plan.Plan, manifest, reason string) {
-	writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == manifest && o.Op.Writes()
-	})
-	for i := range current.Manifests {
-		m := &current.Manifests[i]
-		if m.Name == manifest && !writes {
-			m.Repair = cmp.Or(m.Repair, plan.Repair{Reason: reason})
-		}
+// suggestRepair gives the reason to write the record of a manifest, unless the plan already writes it.
+func suggestRepair(current *plan.Plan, manifest, reason string) planner.Decision {
+	if reason == "" || current.FindWrittenManifests().Has(manifest) {
+		return nil
 	}
+	return planner.Decision{planner.SuggestRepair(manifest, reason)}
 }
 
 // isInstalled reports whether a release was installed before: the manifest has been

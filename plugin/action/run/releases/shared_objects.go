@@ -2,6 +2,7 @@ package releases
 
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -26,13 +27,16 @@ func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*pl
 
 // markSharedObjects announces the objects that hooks replace, and marks those whose plan is out of
 // date after the first hooks.
-func markSharedObjects(current *plan.Plan, r Hooked) {
+func markSharedObjects(current *plan.Plan, r Hooked) (decided planner.Decision) {
 	for _, event := range []helm.Event{r.before, r.after} {
 		for _, o := range (EventHooks{r.Name, r.Hooks, event}).FindSharedObjects(current, r.manifest) {
-			o.Hook.Precedes = o.Hook.Precedes || event == r.before
-			current.Findings.Add(plan.Note(plan.TypeHook,
+			if event == r.before {
+				decided = append(decided, planner.FollowHook(o))
+			}
+			decided = append(decided, planner.Remark(plan.Note(plan.TypeHook,
 				"manifest %s: %s is also a %s hook, so apply writes it again after the hook",
-				r.manifest, o.Ref, event).In(r.manifest).About(o.Ref))
+				r.manifest, o.Ref, event).In(r.manifest).About(o.Ref)))
 		}
 	}
+	return decided
 }

@@ -229,7 +229,7 @@ func (s takeoverPlanner) collectDesiredRefs() map[object.Ref]bool {
 
 // WarnAboutOthers warns if a chart writes objects of a Helm release with another name. That
 // release isn't taken over.
-func (s Set) WarnAboutOthers(current *plan.Plan) {
+func (s Set) WarnAboutOthers(current *plan.Plan) (findings plan.Findings) {
 	seen := map[helm.Key]bool{{}: true}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
@@ -244,12 +244,13 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 		built, _ := s.findResult(o.Manifest)
 		if len(built.Releases) > 0 {
 			seen[key] = true
-			current.Findings.Add(plan.Caution(plan.TypeHelmRelease,
+			findings.Add(plan.Caution(plan.TypeHelmRelease,
 				"manifest %s: it applies objects of Helm release %s in namespace %s, "+
 					"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",
 				o.Manifest, key.Name, key.Namespace).In(o.Manifest))
 		}
 	}
+	return findings
 }
 
 // ConflictsWithHelm reports whether the written objects have fields that Helm's server-side apply can no longer change.

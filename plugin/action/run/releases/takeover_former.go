@@ -2,7 +2,6 @@ package releases
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // AddFormerObjects returns the inputs with the objects that only Helm's releases have: as entries that can be deleted, or
@@ -82,23 +82,27 @@ func (t Takeover) listMarks(f formerObject, adopts bool) map[string]string {
 	return marks
 }
 
-// AnnounceTakeovers lists the former objects of releases as left over, and gives a reason for the
-// run if it writes no object.
-func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover) {
-	for _, t := range takeovers {
-		writes := false
-		for _, o := range current.Objects {
-			writes = writes || (o.Manifest == t.Manifest && o.Op.Writes())
-			if !o.IsRemovedFromFiles() && o.Manifest == t.Manifest && t.hasFormer(o.Ref) {
-				o.Strategy.NoWait = true // the object may no longer be needed
-				current.Leftover = append(current.Leftover, plan.NewLeftover(o.Manifest, o.Key))
+// ListFinished returns the takeovers that a plan completes.
+func ListFinished(current *plan.Plan, takeovers []Takeover) []Takeover {
+	return slice.Reject(takeovers, func(t Takeover) bool { return current.Partial(t.Manifest) })
+}
+
+// AnnounceTakeovers returns the rule that lists the former objects of releases as left over. It gives a reason for the
+// run if that writes no object.
+func AnnounceTakeovers(takeovers []Takeover) planner.Rule {
+	return func(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+		leftover := slices.Clip(d.Plan.Leftover)
+		for _, t := range ListFinished(d.Plan, takeovers) {
+			for _, o := range d.Plan.Objects {
+				if !o.IsRemovedFromFiles() && o.Manifest == t.Manifest && t.hasFormer(o.Ref) {
+					decided = append(decided, planner.SkipWait(o)) // the object may no longer be needed
+					leftover = append(leftover, plan.NewLeftover(o.Manifest, o.Key))
+				}
+			}
+			if !d.Plan.FindWrittenManifests().Has(t.Manifest) {
+				decided = append(decided, planner.Repair(t.Manifest, "Helm still lists release "+t.Name))
 			}
 		}
-		for i := range current.Manifests {
-			m := &current.Manifests[i]
-			if m.Name == t.Manifest && !writes {
-				m.Repair = plan.Repair{Reason: fmt.Sprintf("Helm still lists release %s", t.Name)}
-			}
-		}
+		return append(decided, planner.SetLeftover(leftover)), nil
 	}
 }

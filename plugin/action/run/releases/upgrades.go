@@ -56,7 +56,7 @@ func (s Set) isRepeated(r Hooked) bool {
 }
 
 // NoteKeptRevisions names the workloads of unchanged releases whose Pods an upgrade of Helm would replace.
-func (s Set) NoteKeptRevisions(ctx context.Context, current *plan.Plan) {
+func (s Set) NoteKeptRevisions(ctx context.Context, current *plan.Plan) (findings plan.Findings) {
 	const maxNamedWorkloads = 3
 	upgraded := s.FindUnrenderedUpgrades(current)
 	for _, r := range s.listApplied() {
@@ -66,13 +66,14 @@ func (s Set) NoteKeptRevisions(ctx context.Context, current *plan.Plan) {
 		}
 		workloads, err := r.FindRevisionUsers(ctx)
 		if err != nil { // its text may quote secrets, and the real rendering has succeeded
-			current.Findings.Add(plan.Detail(plan.TypeComparison,
+			findings.Add(plan.Detail(plan.TypeComparison,
 				"release %s: the chart fails with sample values, so its use of .Release.Revision is unknown", r.Name).In(r.manifest))
 		}
 		if len(workloads) > 0 {
-			current.Findings.Add(plan.Note(plan.TypeComparison,
+			findings.Add(plan.Note(plan.TypeComparison,
 				"release %s is unchanged and stays at revision %d. The Pods of %s depend on .Release.Revision: use apply --always-write to replace them",
 				r.Name, r.Revision, wording.List(workloads, maxNamedWorkloads)).In(r.manifest))
 		}
 	}
+	return findings
 }

@@ -16,10 +16,10 @@
 //	                                      objects that follow their CRD   definitions.go
 //	                                      Jobs, objects of hooks          jobs.go, hooks.go
 //
-//	plan ─ RetainClaims ─► StatefulSets that keep their claims            scaled_claims.go
-//	plan ─ KeepPasswords ─► objects with today's passwords                rotations.go, rotations_keep.go
+//	the rules: KeepPasswords, LeaveUnwritable, CheckNeededSecrets         rotations_keep.go, restore.go, needed_secrets.go
+//	           MarkJobs, Annotate, Start.Confine                          jobs.go, review.go, start_review.go
 //	destinations, plan ─ NewObjects ─► the later objects that stay        new_objects.go
-//	plan ─ Announce, Check ─► notes and refusals of the command           review.go
+//	plan ─ Describe, Check ─► notes and refusals of the command           review.go
 //	plan ─ ListUnrestored ─► the selected objects that can't return       unrestored.go
 //	plan ─ Start.Review, Start.Report ─► the changes that --atomic keeps  start_review.go
 //	applied plan ─ ListRemaining ─► the objects that still differ         remaining.go

@@ -2,12 +2,14 @@ package rollback
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -165,30 +167,27 @@ func (r *Restoration) decideJob(j job) {
 	r.jobs = append(r.jobs, left)
 }
 
-// MarkJobs gives a plan the entries of the Jobs that stay, and of those that take the place of deleted ones.
-func (r *Restoration) MarkJobs(p *plan.Plan) {
+// MarkJobs is the rule that gives a plan the entries of the Jobs that stay, and of those that take the place of deleted ones.
+func (r *Restoration) MarkJobs(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	p := d.Plan
 	planned := indexObjects(p)
 	for _, j := range r.jobs {
 		if o := planned[j.ref]; o != nil && j.isDeleted {
-			o.Past.Earlier = j.describeAbsent()
-			o.Past.IsUnstarted = r.destination.Jobs.Unstarted.Has(j.ref) && !r.destination.Jobs.DeletesLater
+			isUnstarted := r.destination.Jobs.Unstarted.Has(j.ref) && !r.destination.Jobs.DeletesLater
+			decided = append(decided, planner.DescribeDeletedJob(o, j.describeAbsent(), isUnstarted))
 		}
 		e := j.findEntry()
-		if e == nil || r.destination.IsCurrent {
+		isInPlan := func(m plan.Manifest) bool { return m.Name == e.Key.Manifest }
+		if e == nil || r.destination.IsCurrent || !slices.ContainsFunc(p.Manifests, isInPlan) {
 			continue
 		}
-		for i, m := range p.Manifests {
-			if m.Name != e.Key.Manifest {
-				continue
-			}
-			p.Manifests[i].LeftJobs = append(m.LeftJobs, *e)
-			isNews := j.hasOtherContent() && (e.RanBefore != j.now.RanBefore || e.IsLeft != j.now.IsLeft)
-			isWritten := slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op.Writes() })
-			if isNews && !m.Repair.IsNeeded() && !isWritten && len(p.Omitted) == 0 {
-				p.Manifests[i].Repair.Reason = "the record notes the Jobs that stay"
-			}
+		decided = append(decided, planner.LeaveJob(*e))
+		isNews := j.hasOtherContent() && (e.RanBefore != j.now.RanBefore || e.IsLeft != j.now.IsLeft)
+		if isNews && !p.FindWrittenManifests().Has(e.Key.Manifest) && len(p.Omitted) == 0 {
+			decided = append(decided, planner.SuggestRepair(e.Key.Manifest, "the record notes the Jobs that stay"))
 		}
 	}
+	return decided, nil
 }
 
 // ListJobMarks returns the values of state.Entry.RanBefore that a manifest has after a plan, for its revision.

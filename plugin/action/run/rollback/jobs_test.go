@@ -47,8 +47,7 @@ func TestWhatBecomesOfAJob(t *testing.T) {
 			live[ref] = Live{Body: body(t, format(c.now, c.status))}
 		}
 		r := destination.Restore(live)
-		p := &plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}}
-		r.MarkJobs(p)
+		p := finish(t, plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}}, r.MarkJobs)
 		got := "stays"
 		switch {
 		case len(r.Objects) > 0:

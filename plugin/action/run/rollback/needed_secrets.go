@@ -15,16 +15,16 @@ import (
 
 // CheckNeededSecrets returns a check that refuses a workload whose Pods need a missing Secret or key of a
 // revision. read returns a live Secret.
-func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Check {
+func (r *Restoration) CheckNeededSecrets(read func(context.Context, object.Ref) Live) planner.Check {
 	var restored map[object.Ref]bool
 	known := map[object.Ref]Live{}
-	return func(_ context.Context, p *plan.Plan, o *plan.Object) (string, error) {
+	return func(ctx context.Context, d *planner.Draft, o *plan.Object) (_ string, findings plan.Findings, _ error) {
 		if !startsPods(o) {
-			return "", nil
+			return "", findings, nil
 		}
 		if restored == nil {
 			restored = map[object.Ref]bool{}
-			for _, other := range p.Objects {
+			for _, other := range d.Plan.Objects {
 				restored[other.Ref] = (other.Op == plan.OpNone && other.Live != nil) ||
 					other.Op.Writes() ||
 					other.Op == plan.OpExists
@@ -36,27 +36,27 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 				continue
 			}
 			if _, ok := known[ref]; !ok {
-				known[ref] = read(ref)
+				known[ref] = read(ctx, ref)
 			}
 			lack := describeLack(ref, use, known[ref])
 			switch {
 			case cluster.IsFailedRead(known[ref].Err):
-				return "", fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
+				return "", nil, fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
 			case known[ref].Err != nil:
-				p.Findings.Add(plan.NotChecked(plan.TypeSecret, "not checked: whether %s, which %s needs, exists",
+				findings.Add(plan.NotChecked(plan.TypeSecret, "not checked: whether %s, which %s needs, exists",
 					ref, o.Ref).About(ref))
 			case lack == "":
 			case r.destination.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
 				r.restorable[o.Ref] = r.restorable[ref]
-				return r.Refused[o.Ref], nil
+				return r.Refused[o.Ref], findings, nil
 			case use.Use != links.AsPullSecret: // Pods often name one that they don't need
-				p.Findings.Add(plan.Caution(plan.TypeSecret,
+				findings.Add(plan.Caution(plan.TypeSecret,
 					"%s needs %s. No revision has that Secret, so a controller or a hook must create it",
 					o.Ref, lack).About(o.Ref))
 			}
 		}
-		return "", nil
+		return "", findings, nil
 	}
 }
 

@@ -1,10 +1,12 @@
 package rollback
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -53,8 +55,6 @@ type Restoration struct {
 	jobs []leftJob
 	// undone has those of left and definitions that end a rollback as refused.
 	undone []object.Ref
-	// retained has the notes about workloads that get another field than the revision has, to protect their data.
-	retained plan.Findings
 	// left has further objects that stay as they are, with the reason.
 	left []IrreversibleChange
 }
@@ -155,11 +155,10 @@ func (r *Restoration) leaveUndone(ref object.Ref, reason string) {
 	r.undone = append(r.undone, ref)
 }
 
-// LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
-// whether the plan has any.
-func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
+// LeaveUnwritable is the rule that takes the objects out of the rollback that would only hold back the others.
+func (r *Restoration) LeaveUnwritable(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
 	before := len(r.left)
-	for _, o := range p.Objects {
+	for _, o := range d.Plan.Objects {
 		switch {
 		case plan.IsUnserved(o.Err):
 			r.leaveUndone(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
@@ -171,10 +170,10 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 			r.leave(o.Ref, "its caBundle doesn't match the restored certificate, but it also differs from the record in other fields")
 		}
 	}
-	r.Objects = slice.Filter(r.Objects, func(o object.Object) bool {
-		return !slices.ContainsFunc(r.left[before:], func(l IrreversibleChange) bool { return l.Ref == o.Ref() })
-	})
-	return len(r.left) > before
+	for _, l := range r.left[before:] {
+		decided = append(decided, planner.Withdraw(l.Ref))
+	}
+	return decided, nil
 }
 
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.

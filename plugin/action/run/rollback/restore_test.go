@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -96,8 +98,8 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 				assert.Empty(t, r.Refused)
 			}
 			p := &plan.Plan{}
-			r.Announce(p)
-			assert.Contains(t, strings.Join(p.Findings.Mistakes().Messages(), "\n"), c.differs)
+			_, cautions := r.Describe(p)
+			assert.Contains(t, strings.Join(cautions.Mistakes().Messages(), "\n"), c.differs)
 			assert.Equal(t, c.differs != "", r.Check(p, false) != nil, "needs --keep-current-secrets")
 			assert.NoError(t, r.Check(p, true))
 		})
@@ -174,7 +176,8 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 			live.Body = body(t, c.live)
 		}
 		r := newDestination(entries(t, c.recorded), nil).Restore(nil)
-		reason, err := r.CheckNeededSecrets(func(object.Ref) Live { return live })(t.Context(), p, workload)
+		check := r.CheckNeededSecrets(func(context.Context, object.Ref) Live { return live })
+		reason, _, err := check(t.Context(), &planner.Draft{Plan: p}, workload)
 		require.NoError(t, err)
 		assert.Contains(t, reason, c.refusal, name)
 		assert.Equal(t, c.refusal != "", reason != "", name)
@@ -190,10 +193,10 @@ func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 		destination.Leftover = append(destination.Leftover, e.Key.Ref())
 	}
 	r := destination.Restore(nil)
-	r.Announce(p)
+	_, cautions := r.Describe(p)
 	require.Len(t, r.Objects, 1)
 	assert.Equal(t, "plain", r.Objects[0].Name())
-	assert.Len(t, p.Findings.Mistakes().Messages(), 2, "the PVC and the Secret")
+	assert.Len(t, cautions.Mistakes().Messages(), 2, "the PVC and the Secret")
 	assert.NoError(t, r.Check(p, false))
 }
 

@@ -1,12 +1,14 @@
 package rollback
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -27,31 +29,30 @@ type Step struct {
 	To       history.Revision
 }
 
-// Announce adds the steps to a plan, and the objects that the rollback doesn't restore.
-func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
-	var notes plan.Findings
+// Describe returns notes on the steps of a plan, and cautions about the objects that the rollback doesn't restore.
+func (r *Restoration) Describe(p *plan.Plan, steps ...Step) (notes, cautions plan.Findings) {
 	var charts []history.Chart
 	for _, s := range steps {
 		notes.Add(plan.Note(plan.TypeRollback, "manifest %s returns from revision %d (%s) to revision %d (%s)",
 			s.Manifest, s.From.Number, s.From.Result, s.To.Number, describe(s.To)).In(s.Manifest))
 		charts = slices.Concat(charts, s.To.Charts, s.From.Charts)
-		s.announce(p)
+		if !s.To.IsGood() {
+			cautions.Add(plan.Caution(plan.TypeRollback, "manifest %s: revision %d didn't succeed: its result is %s",
+				s.Manifest, s.To.Number, s.To.Result).In(s.Manifest))
+		}
 	}
 	for _, s := range r.findChangedSecrets(p) {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "%s", s).About(s.Ref))
+		cautions.Add(plan.Caution(plan.TypeRollback, "%s", s).About(s.Ref))
 	}
 	for _, l := range r.left {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
+		cautions.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
 	}
-	p.Findings.Add(r.retained...)
-	p.Findings.Add(describeReturned(p)...)
+	cautions.Add(describeRetained(p)...)
+	cautions.Add(describeReturned(p)...)
 	for _, o := range p.Objects {
-		if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
-			o.AddFinding(plan.Note(plan.TypeRollback, "%s", blockedSetNote))
-		}
 		text := describeRecreation(o)
 		if text != "" {
-			p.Findings.Add(plan.Caution(plan.TypeRollback, "%s %s", o.Ref, text).About(o.Ref))
+			cautions.Add(plan.Caution(plan.TypeRollback, "%s %s", o.Ref, text).About(o.Ref))
 		}
 	}
 	if len(r.restored) > 0 {
@@ -62,7 +63,7 @@ func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
 		notes.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(r.definitions)).About(r.definitions...))
 	}
 	if len(r.unknown) > 0 {
-		p.Findings.Add(plan.NotChecked(plan.TypeRollback,
+		cautions.Add(plan.NotChecked(plan.TypeRollback,
 			"not checked, because the history doesn't have their content: %s", wording.List(r.unknown, maxNames)).About(r.unknown...))
 	}
 	if p.Writes() {
@@ -73,7 +74,7 @@ func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
 	if r.destination.HasLaterHooks || len(r.listJobsThatRan()) > 0 {
 		notes.Add(plan.Note(plan.TypeRollback, "a rollback doesn't undo hooks and migrations"))
 	}
-	p.PrependFindings(notes)
+	return notes, cautions
 }
 
 // describeKeptEdits names the changes by others that stay.
@@ -91,15 +92,19 @@ func describeKeptEdits(p *plan.Plan) (notes plan.Findings) {
 	return notes
 }
 
-func (s Step) announce(p *plan.Plan) {
-	if !s.To.IsGood() {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "manifest %s: revision %d didn't succeed: its result is %s",
-			s.Manifest, s.To.Number, s.To.Result).In(s.Manifest))
-	}
-	for i, l := range p.Leftover {
-		if l.Manifest == s.Manifest {
-			p.Leftover[i].Revision = s.To.Number
+// Annotate returns the rule that gives left-over objects their revision, and blocked StatefulSets their way on.
+func Annotate(steps []Step) planner.Rule {
+	return func(_ context.Context, d *planner.Draft) (planner.Decision, error) {
+		decided := planner.Decision{planner.SetLeftover(slice.Map(d.Plan.Leftover, func(l plan.Leftover) plan.Leftover {
+			l.Revision = steps[slices.IndexFunc(steps, func(s Step) bool { return s.Manifest == l.Manifest })].To.Number
+			return l
+		}))}
+		for _, o := range d.Plan.Objects {
+			if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
+				decided = append(decided, planner.Note(o, plan.Note(plan.TypeRollback, "%s", blockedSetNote)))
+			}
 		}
+		return decided, nil
 	}
 }
 

@@ -1,43 +1,48 @@
 package rollback
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
-// KeepPasswords puts today's passwords into the desired objects, or refuses those objects where their place is unclear.
-// It reports whether the rollback needs another plan.
-func (r *Restoration) KeepPasswords(p *plan.Plan, read Reader) (hasChanged bool) {
-	if r.destination.RestoresSecrets {
-		return false
-	}
-	for _, found := range newVersions(p, read).findRotations() {
-		hasChanged = true
-		if !r.keepRotation(found) {
-			r.Refused[found.user] = "it would get an earlier password from " + found.returning[0].holder.Brief() +
-				", and it is unclear where the current one belongs"
-			r.restorable[found.user] = true
+// KeepPasswords returns the rule that puts today's passwords into the desired objects. It refuses those objects where
+// their place is unclear.
+func (r *Restoration) KeepPasswords(newReader func(context.Context, *planner.Draft) Reader) planner.Rule {
+	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+		if r.destination.RestoresSecrets {
+			return nil, nil
 		}
+		for _, found := range newVersions(d.Plan, newReader(ctx, d)).findRotations() {
+			kept := r.keepRotation(found)
+			if len(kept) == 0 {
+				r.Refused[found.user] = "it would get an earlier password from " + found.returning[0].holder.Brief() +
+					", and it is unclear where the current one belongs"
+				r.restorable[found.user] = true
+				kept = planner.Decision{planner.RefuseUncompared(found.user, r.Refused[found.user])}
+			}
+			decided = append(decided, kept...)
+		}
+		return decided, nil
 	}
-	return hasChanged
 }
 
-// keepRotation changes nothing unless each returning password has exactly one successor. It reports whether it has.
-func (r *Restoration) keepRotation(found rotation) bool {
+// keepRotation decides nothing unless each returning password has exactly one successor.
+func (r *Restoration) keepRotation(found rotation) (decided planner.Decision) {
 	values := map[object.Ref]map[mask.Password]string{}
 	names := map[string]object.Ref{}
 	for _, old := range found.returning {
 		next, isClear := findSuccessor(old, found)
 		switch {
 		case !isClear || (!isSecret(old.holder) && r.findObject(old.holder) < 0):
-			return false
+			return nil
 		case isSecret(old.holder):
 			names[old.holder.Name] = next.holder
 		case values[old.holder] == nil:
@@ -47,14 +52,14 @@ func (r *Restoration) keepRotation(found rotation) bool {
 		}
 	}
 	for _, holder := range slices.SortedFunc(maps.Keys(values), object.CompareRefs) {
-		r.keepCurrent(holder, mask.ReplacePasswords(r.Objects[r.findObject(holder)].Body, values[holder]))
+		decided = append(decided, r.keepCurrent(holder, mask.ReplacePasswords(r.Objects[r.findObject(holder)].Body, values[holder])))
 	}
 	for _, name := range fields.SortedKeys(names) {
 		body, _ := renameSecret(r.Objects[r.findObject(found.user)].Body, name, names[name].Name).(map[string]any)
-		r.keepCurrent(found.user, body)
-		r.Kept = append(r.Kept, names[name])
+		decided = append(decided, r.keepCurrent(found.user, body))
+		decided = append(decided, planner.KeepDeparting(names[name]))
 	}
-	return true
+	return decided
 }
 
 // findSuccessor returns the only displaced password of the same name. A Secret is only followed by one whose name has
@@ -80,12 +85,16 @@ func (r *Restoration) findObject(ref object.Ref) int {
 }
 
 // keepCurrent gives a desired object a body with today's passwords.
-func (r *Restoration) keepCurrent(ref object.Ref, body map[string]any) {
+func (r *Restoration) keepCurrent(ref object.Ref, body map[string]any) func(*planner.Draft) {
 	r.Objects[r.findObject(ref)].Body = body
 	if !slices.Contains(r.listKeptSecrets(), ref) {
 		r.secrets = append(r.secrets, IrreversibleChange{ref, "its passwords differ from " + r.destination.Name})
 		r.restorable[ref] = true
 	}
+	return planner.Rewrite(ref, func(o object.Object) object.Object {
+		o.Body = body
+		return o
+	})
 }
 
 // renameSecret returns a copy of a part of a workload that refers to another Secret.

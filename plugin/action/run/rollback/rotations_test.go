@@ -1,12 +1,15 @@
 package rollback
 
 import (
+	"context"
 	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -38,7 +41,9 @@ func TestPasswordsInAFile(t *testing.T) {
 		o := &plan.Object{Ref: r.Objects[0].Ref(), Op: plan.OpUpdate, Desired: r.Objects[0], Live: body(t, formatFile(c.now))}
 		o.Diff.After = o.Desired.Body
 		p := &plan.Plan{Objects: []*plan.Object{o}}
-		assert.Equal(t, c.verdict != "", r.KeepPasswords(p, nil), name)
+		decided, err := r.KeepPasswords(func(context.Context, *planner.Draft) Reader { return nil })(t.Context(), &planner.Draft{Plan: p})
+		require.NoError(t, err)
+		assert.Equal(t, c.verdict != "", len(decided) > 0, name)
 		assert.Equal(t, c.verdict != "", r.Check(p, false) != nil, name)
 		assert.Equal(t, c.verdict == refused, r.Check(p, true) != nil, name)
 		if c.want != "" {

@@ -67,6 +67,8 @@ type Start struct {
 	// have run. Review sets them.
 	retained, notes plan.Findings
 	jobs            []object.Ref
+	// leftover is that of the plan, which Confine empties.
+	leftover []plan.Leftover
 }
 
 // FindStart finds the earlier state of each object that the run has written, or an interrupted run before it.

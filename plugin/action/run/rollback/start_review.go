@@ -2,12 +2,14 @@ package rollback
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -76,14 +78,25 @@ func (s *Start) noteOverwritten(o *plan.Object, to origin) {
 	s.lose(o.Ref, o.Scrub(reason))
 }
 
-// Review takes the place of the user, who doesn't see the plan of the rollback. It notes the changes that stay, and
-// leaves only the objects in the plan that the run has written.
+// Confine is the rule that leaves only the objects in the plan that the run has written.
+func (s *Start) Confine(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+	s.leftover = d.Plan.Leftover
+	isUnwritten := func(o *plan.Object) bool { return !s.writable.Has(o.Ref) && !o.Hook.IsRestored }
+	for _, o := range d.Plan.Objects {
+		if slices.Contains(s.unready, o.Ref) {
+			decided = append(decided, planner.SkipWait(o))
+		}
+	}
+	return append(decided, planner.SetLeftover(nil), planner.TakeOut(slice.Filter(d.Plan.Objects, isUnwritten)...)), nil
+}
+
+// Review takes the place of the user, who doesn't see the plan of the rollback. It notes the changes that stay.
 func (s *Start) Review(r *Restoration, p *plan.Plan) {
 	s.Lost = slices.Concat(s.Lost, r.secrets, r.left)
 	s.definitions = r.definitions
-	s.retained = r.retained
+	s.retained = describeRetained(p)
 	s.jobs = r.listJobsThatRan()
-	for _, l := range p.Leftover {
+	for _, l := range s.leftover {
 		switch {
 		case !s.writable.Has(l.Ref()):
 		case l.Outlives:
@@ -92,15 +105,7 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 			s.lose(l.Ref(), l.Reason)
 		}
 	}
-	p.Leftover = nil
-	p.Findings = p.Findings.Mistakes()
-	p.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return s.writable.Has(o.Ref) || o.Hook.IsRestored })
 	s.notes = slices.Concat(r.describeJobs(), describeKeptEdits(p), describeReturned(p))
-	for _, o := range p.Objects {
-		if slices.Contains(s.unready, o.Ref) {
-			o.Strategy.NoWait = true
-		}
-	}
 	for _, m := range p.Manifests {
 		if len(m.KeptSecrets.Secrets) > 0 {
 			s.retained.Add(m.KeptSecrets.Note)

@@ -127,6 +127,7 @@ func TestRollbackDeletesCreatedObjects(t *testing.T) {
 		Objects:  []*plan.Object{made, other},
 		Leftover: []plan.Leftover{{}},
 	}
+	next = finish(t, *next, b.Confine)
 	b.Review(b.Restoration, next)
 	assert.Equal(t, []*plan.Object{made}, next.Objects, "the plan has no other recorded objects")
 	assert.Empty(t, next.Leftover)
@@ -210,6 +211,7 @@ func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
 	assert.Equal(t, []object.Ref{o.Ref}, b.Kept)
 	assert.Empty(t, b.Objects)
 	next := &plan.Plan{Objects: []*plan.Object{o}}
+	next = finish(t, *next, b.Confine)
 	b.Review(b.Restoration, next)
 	assert.Empty(t, next.Objects)
 }
@@ -230,7 +232,7 @@ func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
 		require.Empty(t, b.Lost)
 		assert.Equal(t, ready, len(b.unready) == 0)
 		way := &plan.Object{Ref: o.Ref, Op: plan.OpUpdate}
-		b.Review(b.Restoration, &plan.Plan{Objects: []*plan.Object{way}})
+		finish(t, plan.Plan{Objects: []*plan.Object{way}}, b.Confine)
 		assert.Equal(t, !ready, way.Strategy.NoWait)
 	}
 }

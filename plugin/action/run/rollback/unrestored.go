@@ -23,13 +23,13 @@ func (r *Restoration) ListUnrestored(p *plan.Plan, only report.Selection) (refs 
 	for _, o := range slices.Concat(p.Omitted, p.Objects) {
 		mappings[o.Ref.GroupKind()] = o.Mapping
 	}
-	updates := &plan.Plan{Rules: p.Rules}
+	updates := plan.Plan{Rules: p.Rules}
 	for _, ref := range r.undone {
 		update := r.destination.describeUpdate(ref)
 		update.Mapping = mappings[ref.GroupKind()]
-		updates.Objects = append(updates.Objects, update)
+		updates.Objects = append(updates.Objects, &update)
 	}
-	isSelected, _ := report.New(updates, p.Masker).Matches(only) // the error only says that a criterion matches none of these
+	isSelected, _ := report.New(plan.NewReview(&updates), p.Masker).Matches(only) // the error only says that a criterion matches none of these
 	for i, ref := range r.undone {
 		if isSelected[i] {
 			refs = append(refs, ref)
@@ -39,7 +39,7 @@ func (r *Restoration) ListUnrestored(p *plan.Plan, only report.Selection) (refs 
 }
 
 // describeUpdate returns an object for a selection. If its earlier content is unknown, its current labels count.
-func (d Destination) describeUpdate(ref object.Ref) *plan.Object {
+func (d Destination) describeUpdate(ref object.Ref) plan.Object {
 	earlier, _ := state.RecordOf("", d.Entries).Find(ref)
 	now, _ := d.Record.Find(ref)
 	i := slices.IndexFunc(d.Hooks, func(h HookChange) bool { return h.Later.Key.Ref() == ref })
@@ -47,7 +47,7 @@ func (d Destination) describeUpdate(ref object.Ref) *plan.Object {
 		earlier.Key = d.Hooks[i].Later.Key
 		now = d.Hooks[i].Later
 	}
-	o := &plan.Object{Manifest: earlier.Key.Manifest, Ref: ref, Key: earlier.Key, Op: plan.OpUpdate, Live: now.LastApplied()}
+	o := plan.Object{Manifest: earlier.Key.Manifest, Ref: ref, Key: earlier.Key, Op: plan.OpUpdate, Live: now.LastApplied()}
 	for _, body := range d.live[history.FindFamily(ref)] {
 		if body != nil && object.RefOf(body) == ref {
 			o.Live = body

@@ -125,21 +125,26 @@ func (c Comparison) compareBodies(
 		c.Masker = c.Masker.With(listLiveWithSecrets(rec, live)...)
 	}
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, Masker: c.Masker, ToolVersion: c.ToolVersion}
-	settings.Live = map[object.Ref]*unstructured.Unstructured{}
-	for _, e := range rec.Entries {
-		settings.Live[e.Key.Ref()] = live[e.Key].Object
+	inputs := planner.Inputs{RuleList: planner.ManifestRules()}
+	if rec.IsOfHelm {
+		inputs.RuleList = planner.HelmDriftRules()
 	}
-	current, err := settings.Plan(ctx, []planner.Input{{
+	inputs.Live = map[object.Ref]*unstructured.Unstructured{}
+	for _, e := range rec.Entries {
+		inputs.Live[e.Key.Ref()] = live[e.Key].Object
+	}
+	inputs.Manifests = []planner.Input{{
 		Manifest:         rec.Manifest,
 		Objects:          desired,
 		Record:           c.asApplied(rec, desired),
 		DefaultNamespace: rec.DefaultNamespace,
-	}})
+	}}
+	current, err := settings.Plan(ctx, inputs)
 	if err != nil {
 		return err
 	}
-	out.Notes = current.Findings.Notes().Messages()
-	for i, shown := range report.New(current.Plan, current.Plan.Masker).Objects {
+	out.Notes = current.Remarks.Notes().Messages()
+	for i, shown := range report.New(plan.NewReview(current.Plan), current.Plan.Masker).Objects {
 		o := current.Objects[i]
 		added := c.maskAdded(o)
 		out.Added = append(out.Added, added...)
@@ -174,12 +179,7 @@ func (c Comparison) newPolicy(rec *state.Record) planner.Policy {
 	policy.Rules = c.Rules
 	policy.Refresh = true
 	policy.FieldManager = fieldManager(rec)
-	if rec.IsOfHelm {
-		policy.InfersFromOwners = true
-		policy.KeepsDerivedFields = true
-		policy.KeepsHeadless = true
-		policy.IgnoreSchema = true // Helm has applied them
-	}
+	policy.IgnoreSchema = rec.IsOfHelm // Helm has applied them
 	return policy
 }
 

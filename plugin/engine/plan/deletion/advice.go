@@ -13,7 +13,7 @@ import (
 // adviseKeeping gives each protected object that has left the files the command that keeps it. In a refusal, that
 // command comes before the flag that deletes the object. A rollback has its own advice, which omits --prune.
 func adviseKeeping(_ context.Context, c *check) {
-	if c.Policy.Restores {
+	if !c.Policy.AdvisesForget {
 		return
 	}
 	for _, o := range c.plan.Objects {

@@ -44,7 +44,7 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 	if listErr == nil && !slices.ContainsFunc(claims, isOwnClaim) {
 		return
 	}
-	needsFlag := c.Policy.Restores && !c.Policy.PruneProtected
+	needsFlag := c.Policy.GuardsUpdates && !c.Policy.PruneProtected
 	changes, err := c.PreviewClaims(ctx, o.Live, desired)
 	switch {
 	case err == nil:
@@ -54,13 +54,13 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 		for _, m := range lost {
 			o.Loss.Dependents = append(o.Loss.Dependents, newDependent(m))
 		}
-		if len(lost) > 0 && c.Policy.Restores {
+		if len(lost) > 0 && c.Policy.GuardsUpdates {
 			refuseOrNote(o, "this change deletes "+describeClaims(lost), !needsFlag, plan.PruneProtected)
 		}
 	case errors.Is(err, ErrNoPreview):
-		c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion,
+		c.plan.Remarks.Add(plan.NotChecked(plan.TypeDeletion,
 			"not checked: whether changed Applications lose PVCs, because %v", err))
-		if c.Policy.Restores && kinds.IsDowngrade(o.Live, desired) {
+		if c.Policy.GuardsUpdates && kinds.IsDowngrade(o.Live, desired) {
 			c.judgeDowngrade(o, claims, listErr)
 		}
 	default:

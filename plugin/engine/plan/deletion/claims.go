@@ -82,13 +82,12 @@ func (c *check) refuseUnlisted(o *plan.Object) {
 // checkScaledClaims refuses a rollback that deletes the claims of a StatefulSet's replicas. For an apply, the
 // warning data does that.
 func checkScaledClaims(_ context.Context, c *check) {
-	if !c.Policy.Restores || c.Policy.PruneProtected {
+	if !c.Policy.GuardsUpdates || c.Policy.PruneProtected {
 		return
 	}
 	for _, o := range c.plan.Objects {
-		o.Loss.ScaledClaims = o.ListScaledClaims()
-		if len(o.Loss.ScaledClaims) > 0 {
-			loss := "with whenScaled: Delete, this change deletes " + wording.List(o.Loss.ScaledClaims, maxNames)
+		if claims := o.ListScaledClaims(); len(claims) > 0 {
+			loss := "with whenScaled: Delete, this change deletes " + wording.List(claims, maxNames)
 			o.RefuseUnless(plan.PruneProtected, describeRemedy(loss, plan.PruneProtected))
 		}
 	}

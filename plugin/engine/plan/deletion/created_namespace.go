@@ -100,7 +100,7 @@ func checkCreatedNamespaces(ctx context.Context, c *check) {
 // forget leaves an object in the cluster. predicate continues a sentence that begins with the object.
 func (c *check) forget(o *plan.Object, predicate string) {
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
-	c.plan.Findings.Add(plan.Caution(plan.TypeDeletion, "%s %s", o.Ref, predicate).About(o.Ref))
+	c.plan.Remarks.Add(plan.Caution(plan.TypeDeletion, "%s %s", o.Ref, predicate).About(o.Ref))
 	for i := range c.plan.Manifests {
 		m := &c.plan.Manifests[i]
 		if m.Name == o.Manifest {

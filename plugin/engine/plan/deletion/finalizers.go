@@ -69,7 +69,7 @@ func (c *check) listOperatorObjects(ctx context.Context, namespace string, s sco
 		return err
 	})
 	if slices.ContainsFunc(failures, func(err error) bool { return err != nil }) {
-		c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion,
+		c.plan.Remarks.Add(plan.NotChecked(plan.TypeDeletion,
 			"not checked: whether other objects of %s still need their operator, because they can't be listed", wording.List(sets.List(groups), maxNames)))
 	}
 	return slice.Filter(slices.Concat(found...), func(m member) bool { return slices.ContainsFunc(m.GetFinalizers(), isOperatorFinalizer) })

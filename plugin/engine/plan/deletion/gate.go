@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Policy has the user's choices about deletions.
+// Policy has the options of the gate. The first two are the user's choices.
 type Policy struct {
 	// PruneProtected allows deleting Namespaces, CRDs, volumes and claims, also as dependents of
 	// another object.
@@ -27,8 +27,12 @@ type Policy struct {
 	PruneDependents bool
 	// KeepUsed keeps objects that other objects or running Pods refer to.
 	KeepUsed bool
-	// Restores is set for a rollback. A claim then keeps its size, and only PruneProtected lets an update delete one.
-	Restores bool
+	// GuardsUpdates lets only PruneProtected allow an update that deletes claims. Otherwise the warning data covers it.
+	GuardsUpdates bool
+	// KeepsMarkedSecrets renews the mark of a desired Secret, which an undone run had taken back.
+	KeepsMarkedSecrets bool
+	// AdvisesForget names the command that keeps a protected object.
+	AdvisesForget bool
 }
 
 // Gate checks the deletions and replacements of one plan.

@@ -137,7 +137,7 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 			w.check(test.policy, p)
 			assert.Equal(t, test.reason, o.Reason)
 			assert.Equal(t, test.reason != "", o.Op == plan.OpRefuse)
-			assert.Equal(t, test.note, strings.Join(append(o.Findings.Notes().Messages(), p.Findings.Notes().Messages()...), "\n"))
+			assert.Equal(t, test.note, strings.Join(append(o.Findings.Notes().Messages(), p.Remarks.Notes().Messages()...), "\n"))
 		})
 	}
 }
@@ -162,9 +162,9 @@ func TestFluxObjectsNeedTheFlagUnlessFluxDeletesNothing(t *testing.T) {
 func TestOnlyARollbackNeedsTheFlagToScaleClaimsAway(t *testing.T) {
 	const spec = `spec: {replicas: 2, volumeClaimTemplates: [{metadata: {name: data}}], persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}`
 	for policy, want := range map[Policy]plan.Op{
-		{}:                                     plan.OpUpdate,
-		{Restores: true}:                       plan.OpRefuse,
-		{Restores: true, PruneProtected: true}: plan.OpUpdate,
+		{}:                    plan.OpUpdate,
+		{GuardsUpdates: true}: plan.OpRefuse,
+		{GuardsUpdates: true, PruneProtected: true}: plan.OpUpdate,
 	} {
 		w := &testbed{t: t}
 		db := write(w.add("StatefulSet/db", spec), plan.OpUpdate)
@@ -222,7 +222,7 @@ func TestUnlistedPodsAreReportedAndKeepNothing(t *testing.T) {
 	p := &plan.Plan{Objects: []*plan.Object{w.add("ConfigMap/old", "")}}
 	w.check(Policy{KeepUsed: true}, p)
 	assert.Len(t, p.Objects, 1)
-	assert.Equal(t, []string{"not checked: whether Pods in namespace x use the deleted objects, because you may not list them"}, p.Findings.Notes().Messages())
+	assert.Equal(t, []string{"not checked: whether Pods in namespace x use the deleted objects, because you may not list them"}, p.Remarks.Notes().Messages())
 }
 
 func TestAPlanWithoutDeletionsSendsNoRequest(t *testing.T) {

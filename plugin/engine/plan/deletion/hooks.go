@@ -20,40 +20,57 @@ func MayHoldData(ref object.Ref) bool {
 // LosesData reports whether a deletion that has passed CheckHook removes a claim, a volume or a Namespace.
 func LosesData(o *plan.Object) bool { return prune.IsProtected(o.Ref) || len(o.ListLostClaims()) > 0 }
 
-// CheckHook returns why the delete policy of a hook must spare its live object, or "". o is that deletion or
-// replacement, and gets its dependents. run is the plan around the hook, and gets the notes. A failed read is an error,
-// since no later run would repeat the hook.
-func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (reason string, err error) {
+// HookReport describes the deletion of a hook's live object.
+type HookReport struct {
+	// Reason says why the delete policy must spare the object. It may be empty.
+	Reason string
+	// Loss has what goes with the object.
+	Loss     plan.Loss
+	Findings plan.Findings
+}
+
+// CheckHook judges o, the deletion or replacement of a hook's live object. run is the plan around the hook. A failed
+// read is an error, since no later run would repeat the hook.
+func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (HookReport, error) {
 	isMarked := prune.HasKeepMark(o.Live) || prune.HasKeepMark(o.Request.Send)
 	switch {
 	case !prune.IsProtected(o.Ref):
 	case isMarked:
-		return "it has a keep mark", nil
+		return HookReport{Reason: "it has a keep mark"}, nil
 	case !g.Policy.PruneProtected:
-		return "deleting it needs --prune-protected", nil
+		return HookReport{Reason: "deleting it needs --prune-protected"}, nil
 	case o.Ref.Kind == kinds.PersistentVolume.Kind && fields.TextAt(o.Live, "status", "phase") == "Bound":
-		return "a PVC is bound to it", nil
+		return HookReport{Reason: "a PVC is bound to it"}, nil
 	}
 	c, alone := g.walkHook(ctx, run, o)
 	checkClaims(ctx, c)
 	protected := c.censuses[alone].describeProtected(false)
 	used := findUsage(ctx, c)[alone].describe()
-	run.Findings.Add(c.plan.Findings...)
-	return cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(alone)), c.failures[alone]
+	report := c.describeHook(o, alone)
+	report.Reason = cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(alone))
+	return report, c.failures[alone]
 }
 
 // DescribeHook is CheckHook for a deletion that nothing can prevent, because Helm makes it.
-func (g Gate) DescribeHook(ctx context.Context, run *plan.Plan, o *plan.Object) error {
+func (g Gate) DescribeHook(ctx context.Context, run *plan.Plan, o *plan.Object) (HookReport, error) {
 	c, alone := g.walkHook(ctx, run, o)
-	run.Findings.Add(c.plan.Findings...)
-	return c.failures[alone]
+	return c.describeHook(o, alone), c.failures[alone]
 }
 
-// walkHook gives o its dependents and contents. It returns the check of a plan that only deletes a copy of o. The hook
+func (c *check) describeHook(o, alone *plan.Object) HookReport {
+	loss := o.Loss
+	loss.Dependents = alone.Loss.Dependents
+	loss.MayLoseClaims = alone.Loss.MayLoseClaims
+	loss.Contents = alone.Loss.Contents
+	return HookReport{Loss: loss, Findings: c.plan.Remarks}
+}
+
+// walkHook returns the check of a plan that only deletes a copy of o. The hook
 // may run before any other change, so all other objects count as they are.
 func (g Gate) walkHook(ctx context.Context, run *plan.Plan, o *plan.Object) (c *check, alone *plan.Object) {
 	alone = new(*o)
 	alone.Desired = object.Object{}
+	alone.Loss.Dependents = nil
 	alone.SetOp(plan.OpDelete, "")
 	g.Created = nil
 	g.Policy.KeepUsed = false // its Secrets and ConfigMaps are made again
@@ -61,9 +78,6 @@ func (g Gate) walkHook(ctx context.Context, run *plan.Plan, o *plan.Object) (c *
 	c = newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{alone}})
 	walk(ctx, c)
 	describeCascades(ctx, c)
-	o.Loss.Dependents = alone.Loss.Dependents
-	o.Loss.MayLoseClaims = alone.Loss.MayLoseClaims
-	o.Loss.Contents = alone.Loss.Contents
 	return c, alone
 }
 
@@ -84,10 +98,10 @@ func (c *check) explainUsedNamespace(o *plan.Object) string {
 	return ""
 }
 
-// NoteRegeneratedSecret adds a note to a plan if a hook gives new values to a Secret that Pods use.
-func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan.Object) {
+// NoteRegeneratedSecret returns a note if a hook gives new values to a Secret that Pods use.
+func (g Gate) NoteRegeneratedSecret(ctx context.Context, o *plan.Object) (notes plan.Findings) {
 	if o.Op != plan.OpReplace || object.Equal(o.Live["data"], object.FoldStringData(o.Request.Send)["data"]) {
-		return
+		return nil
 	}
 	users, err := newLosses(g.Pods, &plan.Plan{}).findUsingPods(ctx, o.Ref)
 	if len(users) > 0 {
@@ -95,11 +109,12 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 		if o.Manifest != "" { // a prediction of Helm has none
 			text = "manifest " + o.Manifest + ": " + text
 		}
-		run.Findings.Add(plan.Note(plan.TypeHook, "%s", text).In(o.Manifest).About(o.Ref))
+		notes.Add(plan.Note(plan.TypeHook, "%s", text).In(o.Manifest).About(o.Ref))
 	} else if err != nil {
-		run.Findings.Add(plan.NotChecked(plan.TypeHook,
+		notes.Add(plan.NotChecked(plan.TypeHook,
 			"not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref).About(o.Ref))
 	}
+	return notes
 }
 
 // CheckHookAccount returns the reason why a hook must not delete its ServiceAccount, or "".

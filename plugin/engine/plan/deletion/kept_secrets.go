@@ -89,7 +89,7 @@ func (f *claimFates) keepSecrets(ctx context.Context, m *plan.Manifest, departin
 	if len(kept.Secrets) > 0 {
 		slices.SortFunc(kept.Secrets, func(a, b plan.KeptSecret) int { return object.CompareRefs(a.Ref, b.Ref) })
 		kept.Note = f.describeKept(m)
-		f.plan.Findings.Add(kept.Note)
+		f.plan.Remarks.Add(kept.Note)
 	}
 	return spared
 }
@@ -171,7 +171,7 @@ func (f *claimFates) findOtherSecrets(
 		decided.Insert(o.Ref())
 	}
 	for _, o := range f.plan.Objects {
-		if o.Ownership.IsReturned || (f.Policy.Restores && plan.IsKeptFor(o.Live, m.Name)) { // the undone run had taken it back
+		if o.Ownership.IsReturned || (f.Policy.KeepsMarkedSecrets && plan.IsKeptFor(o.Live, m.Name)) {
 			decided.Delete(o.Ref)
 		}
 	}
@@ -185,7 +185,7 @@ func (f *claimFates) findOtherSecrets(
 	for _, namespace := range sets.List(namespaces) {
 		all, err := f.list(ctx, kinds.Secret, namespace)
 		if err != nil { // they stay without the mark
-			f.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion,
+			f.plan.Remarks.Add(plan.NotChecked(plan.TypeDeletion,
 				"not checked: which other Secrets stay with the PVCs in namespace %s, because they can't be listed", namespace))
 		}
 		for _, secret := range all {
@@ -297,20 +297,21 @@ func takeBackSecrets(ctx context.Context, c *check) {
 			m.KeptSecrets.TakenBack = append(m.KeptSecrets.TakenBack, o.Ref)
 		}
 		if !needsMark || !isRecorded(m, o.Ref) {
-			noteFoundClaims(c.plan, m.Name, claims)
+			c.plan.Remarks.Add(noteFoundClaims(m.Name, claims)...)
 		}
 	}
 }
 
 // NoteFoundClaims names the PVCs that a Secret was kept for, unless they are known to be deleted.
-func (g Gate) NoteFoundClaims(ctx context.Context, run *plan.Plan, secret *plan.Object) {
+func (g Gate) NoteFoundClaims(ctx context.Context, secret *plan.Object) plan.Findings {
 	fates := newClaimFates(newCheck(ctx, g, &plan.Plan{}))
-	noteFoundClaims(run, secret.Manifest, fates.listMarkedClaims(ctx, secret.Manifest, secret.Live))
+	return noteFoundClaims(secret.Manifest, fates.listMarkedClaims(ctx, secret.Manifest, secret.Live))
 }
 
-func noteFoundClaims(run *plan.Plan, manifest string, claims []object.Ref) {
+func noteFoundClaims(manifest string, claims []object.Ref) (notes plan.Findings) {
 	if len(claims) > 0 {
-		run.Findings.Add(plan.Caution(plan.TypeOwnership, "found %s of an earlier installation, so %s takes its Secrets back",
+		notes.Add(plan.Caution(plan.TypeOwnership, "found %s of an earlier installation, so %s takes its Secrets back",
 			describeRefs("PVC", claims), manifest).In(manifest).About(claims...))
 	}
+	return notes
 }

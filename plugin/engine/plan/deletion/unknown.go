@@ -24,7 +24,7 @@ func (c *check) reportUnknown(o *plan.Object, question string, unread ...error) 
 				c.hold(o, err)
 			} else if question != "" {
 				denial := c.plan.Actor.DescribeDenial("list them")
-				c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion, "not checked: %s, because %s", question, denial))
+				c.plan.Remarks.Add(plan.NotChecked(plan.TypeDeletion, "not checked: %s, because %s", question, denial))
 			}
 		case cluster.ReadFailed:
 			c.hold(o, err)

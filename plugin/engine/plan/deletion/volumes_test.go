@@ -76,7 +76,7 @@ func TestAClaimIsOnlyReplacedUncheckedWithoutPermission(t *testing.T) {
 		p := &plan.Plan{Objects: []*plan.Object{claim}}
 		w.check(Policy{}, p)
 		assert.Equal(t, want, claim.Op)
-		assert.Equal(t, want == plan.OpReplace, p.Findings.Count(plan.TypeDeletion) > 0)
+		assert.Equal(t, want == plan.OpReplace, p.Remarks.Count(plan.TypeDeletion) > 0)
 	}
 }
 

@@ -118,7 +118,7 @@ func TestRollbackOfAnApplication(t *testing.T) {
 		o.Diff.FullAfter = o.Request.Send
 		fields.MapAt(o.Request.Send, "spec")["packageVersion"] = c.version
 		fields.MapAt(w.add("PersistentVolumeClaim/data", claimSpec).Live, "metadata")["labels"] = map[string]any{kinds.InstanceLabel: "shop"}
-		gate := Gate{Pods: pods.NewReader(w), Policy: Policy{Restores: true}}
+		gate := Gate{Pods: pods.NewReader(w), Policy: Policy{GuardsUpdates: true}}
 		gate.PreviewClaims = func(context.Context, map[string]any, map[string]any) (ClaimChanges, error) {
 			return ClaimChanges{Deleted: c.lost, Unused: []string{"cache"}}, c.err
 		}

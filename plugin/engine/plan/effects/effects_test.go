@@ -44,11 +44,11 @@ func TestMessagesAreMasked(t *testing.T) {
 	const sensitive = "meta: {annotations: {werf.io/sensitive: 'true'}},"
 	for _, c := range []struct{ value, meta, source string }{{"hunter22", "", "hunter22"}, {"x7", "", "x7"}, {"'71'", sensitive, ""}, {"hunter22", sensitive, ""}} {
 		found, _ := scenario{files: "Service web " + c.meta + " spec: {selector: {app: web}}", edits: texts("app: web", "app: "+c.value), others: webPod("", "")}.find(t)
-		p := &plan.Plan{Findings: found, Masker: mask.New(nil).WithSecrets(mask.NewSecrets(c.source))}
-		masked := report.New(p, mask.New(nil)).Effects
+		p := &plan.Plan{Remarks: found, Masker: mask.New(nil).WithSecrets(mask.NewSecrets(c.source))}
+		masked := report.New(plan.NewReview(p), mask.New(nil)).Effects
 		require.Len(t, masked, 1)
 		assert.Equal(t, "Service n/web loses its only ready Pod: no Pod has app="+mask.Hidden, masked[0].Message)
-		assert.Contains(t, report.New(p, mask.Masker{Show: true}).Effects[0].Message, strings.Trim(c.value, "'"))
+		assert.Contains(t, report.New(plan.NewReview(p), mask.Masker{Show: true}).Effects[0].Message, strings.Trim(c.value, "'"))
 	}
 }
 

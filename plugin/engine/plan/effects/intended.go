@@ -29,18 +29,17 @@ func (f Finder) FindInWhole(ctx context.Context, p *plan.Plan) []plan.Finding {
 // that exist.
 func withoutRefusals(p *plan.Plan, isRefused func(*plan.Object) bool, op plan.Op) *plan.Plan {
 	intended := *p
-	intended.Objects = slices.Clone(p.Objects)
-	for i, o := range p.Objects {
+	intended.Objects = slice.Map(p.Objects, func(o *plan.Object) *plan.Object {
 		if !isRefused(o) {
-			continue
+			return o
 		}
-		written := &plan.Object{Ref: o.Ref, Op: op, Live: o.Live, Desired: o.Desired, Differences: o.Differences}
+		written := plan.Object{Ref: o.Ref, Op: op, Live: o.Live, Desired: o.Desired, Differences: o.Differences}
 		written.Request.Send = o.Desired.Body
 		written.Diff.FullAfter = o.Desired.Body
 		if o.Live == nil {
 			written.SetOp(plan.OpCreate, "")
 		}
-		intended.Objects[i] = written
-	}
+		return &written
+	})
 	return &intended
 }

@@ -123,7 +123,7 @@ func (cv *clusterView) newReload(ctx context.Context, ref object.Ref, sources []
 	if err != nil {
 		return plan.Reload{}, err
 	}
-	workload := &plan.Object{Manifest: sources[0].Manifest, Ref: ref, Mapping: m, Desired: object.Object{Body: after}, Live: after}
+	workload := plan.Object{Manifest: sources[0].Manifest, Ref: ref, Mapping: m, Desired: object.Object{Body: after}, Live: after}
 	if planned := cv.FindPlanned(ref); planned != nil {
 		workload.Live = planned.Live
 		workload.Strategy = planned.Strategy
@@ -142,9 +142,9 @@ func (cv *clusterView) newReload(ctx context.Context, ref object.Ref, sources []
 		}
 	}
 	return plan.Reload{
-		Workload:    workload,
+		Workload:    &workload,
 		Sources:     sortRefs(refs),
 		HasReloader: cv.plan.Rules.HasReloader(workload.Live) || cv.plan.Rules.HasReloader(after),
-		WasReady:    cv.plan.WasReady(workload),
+		WasReady:    cv.plan.WasReady(&workload),
 	}, nil
 }

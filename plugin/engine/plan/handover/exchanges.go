@@ -85,7 +85,7 @@ func (s *search) linkCurrentHolders() {
 		h.Successors = append(h.Successors, x.NextHolder)
 		h.Shared = cmp.Or(h.Shared, x.scrub("only one may have "+x.Value))
 		if x.NeedsLiveEdits {
-			s.plan.Findings.Add(plan.Caution(plan.TypeOrder,
+			s.plan.Remarks.Add(plan.Caution(plan.TypeOrder,
 				"if %s fails, %s stays without an owner: a policy refuses to restore %s as it was last applied",
 				x.NextHolder.Ref.Brief(), x.scrub(x.Value), x.CurrentHolder.Brief()).In(currentHolder.Manifest).About(x.CurrentHolder))
 		}

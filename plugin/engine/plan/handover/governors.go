@@ -35,7 +35,7 @@ func (s *search) planGovernors(ctx context.Context) error {
 			continue
 		}
 		old.Handover.Governed = governed
-		old.Handover.ReturnsOnFailure = !s.Restores
+		old.Handover.ReturnsOnFailure = s.RecreatesGovernors
 		old.AddFinding(plan.Note(plan.TypeOrder, "it is deleted first, ahead of %s", governed[0].Ref.Brief()))
 	}
 	for _, o := range writes {
@@ -60,7 +60,7 @@ func (s *search) listGoverned(ctx context.Context, old *plan.Object, writes []*p
 			return nil, nil
 		}
 		return governed, nil
-	case !s.Restores:
+	case !s.SuspectsDeletions:
 	case old.Ref.GroupKind() == kinds.Job: // a restored object may be all that its Pod lacks to start
 		return slice.Filter(writes, isNeighbour), nil
 	case old.Ref.GroupKind() == kinds.NetworkPolicy:

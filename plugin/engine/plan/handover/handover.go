@@ -31,13 +31,22 @@ type Planner struct {
 	// The server refuses the next holders of Exchanges. Those of PossibleExchanges may report the collision after their
 	// write.
 	Exchanges, PossibleExchanges []Exchange
+	// NoWait is set if the run doesn't wait until objects are ready.
+	NoWait bool
+	Options
+}
+
+// Options say what a run can do for a handover.
+type Options struct {
 	// ExplainUnprunable returns why the run can't prune a workload that has left the files of its project. It
 	// returns "" for a workload outside the project, and may be nil.
 	ExplainUnprunable func(context.Context, object.Ref) (string, error)
-	// NoWait is set if the run doesn't wait until objects are ready.
-	NoWait bool
-	// DeletesGovernorsFirst is set for a run that can create a deleted object again. Restores is set for a rollback.
-	DeletesGovernorsFirst, Restores bool
+	// DeletesGovernorsFirst deletes a quota or an admission rule before the objects that it governs are written.
+	DeletesGovernorsFirst bool
+	// RecreatesGovernors creates such an object again if the run fails.
+	RecreatesGovernors bool
+	// SuspectsDeletions also counts departing Jobs and NetworkPolicies as governors, since they may have caused an outage.
+	SuspectsDeletions bool
 }
 
 // Departing is a live object that has left the files.
@@ -132,7 +141,7 @@ func (s *search) tolerate(question string, err error) error {
 		return fmt.Errorf("check whether %s: %w", question, err)
 	}
 	if err != nil {
-		s.plan.Findings.Add(plan.Caution(plan.TypeOrder, "not checked: whether %s: %v", question, err))
+		s.plan.Remarks.Add(plan.Caution(plan.TypeOrder, "not checked: whether %s: %v", question, err))
 	}
 	return nil
 }

@@ -77,7 +77,7 @@ func (s scenario) run(t *testing.T) (lines []string, lists int) {
 	for _, o := range p.Objects {
 		lines = append(lines, describe(o)...)
 	}
-	return append(lines, p.Findings.Mistakes().Messages()...), stub.lists
+	return append(lines, p.Remarks.Mistakes().Messages()...), stub.lists
 }
 
 func describe(o *plan.Object) (lines []string) {

@@ -32,8 +32,8 @@ type Consent struct {
 func (c Consent) covers(check string) bool { return c.WillAsk || slices.Contains(c.Checks, check) }
 
 // Find returns the obstacles of a plan that has its effects.
-func Find(p *plan.Plan, facts Facts) plan.Obstacles {
-	found := slices.Concat(facts.Known, findInObjects(p, facts), findInLeftovers(p, facts), findInFindings(p))
+func Find(p *plan.Review, facts Facts) plan.Obstacles {
+	found := slices.Concat(facts.Known, findInObjects(p.Plan, facts), findInLeftovers(p.Plan, facts), findInFindings(p))
 	if p.OrderErr != nil {
 		found = append(found, plan.Obstacle{Type: plan.ObstacleOrder, Message: p.OrderErr.Error()})
 	}
@@ -41,7 +41,7 @@ func Find(p *plan.Plan, facts Facts) plan.Obstacles {
 }
 
 // FindInFindings is Find for a plan that no apply of this plugin will run, or that lacks live objects.
-func FindInFindings(p *plan.Plan, command Command) plan.Obstacles {
+func FindInFindings(p *plan.Review, command Command) plan.Obstacles {
 	return judge(findInFindings(p), Facts{Command: command})
 }
 

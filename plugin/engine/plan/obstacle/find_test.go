@@ -55,7 +55,7 @@ func withKnown(name plan.ObstacleType, flags ...plan.Remedy) example {
 }
 
 func withWarning(name string) example {
-	return func(p *plan.Plan, _ *Facts) { p.Findings.Add(plan.Warning(name, "%s", name)) }
+	return func(p *plan.Plan, _ *Facts) { p.Remarks.Add(plan.Warning(name, "%s", name)) }
 }
 
 func withLeftover(l plan.Leftover) example {
@@ -128,7 +128,7 @@ func findIn(t *testing.T, facts Facts, examples ...example) plan.Obstacles {
 	for _, add := range examples {
 		add(p, &facts)
 	}
-	return Find(p, facts)
+	return Find(plan.NewReview(p), facts)
 }
 
 func TestEachTypeOfObstacleInEachCommand(t *testing.T) {
@@ -197,7 +197,7 @@ func TestAdviceHasOnlyFlagsThatTheUserCanAdd(t *testing.T) {
 		"--force-conflicts": {plan.ForceConflicts},
 		"":                  {plan.Recreate},
 	} {
-		assert.Equal(t, want, Find(p, Facts{Flags: flags}).FormatFlags())
+		assert.Equal(t, want, Find(plan.NewReview(p), Facts{Flags: flags}).FormatFlags())
 	}
 }
 
@@ -218,7 +218,7 @@ func TestFailedReadOnlyLeavesADeletionThatTheNextRunFinds(t *testing.T) {
 		"a run that is atomic": {plan.Plan{Manifests: recorded}, Facts{IsAtomic: true}, plan.ObstacleFailedCheck},
 	} {
 		c.plan.Leftover = []plan.Leftover{held}
-		assert.Equal(t, c.want, Find(&c.plan, c.facts)[0].Type, name)
+		assert.Equal(t, c.want, Find(plan.NewReview(&c.plan), c.facts)[0].Type, name)
 	}
 }
 

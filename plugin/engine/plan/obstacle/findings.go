@@ -14,10 +14,10 @@ import (
 // isNamed explains why a finding stops a run that would pass by default.
 const isNamed = "--fail-on refuses this."
 
-func findInFindings(p *plan.Plan) plan.Obstacles {
+func findInFindings(p *plan.Review) plan.Obstacles {
 	findings := slices.Concat(p.Findings.Effects(), p.Findings.Remarks())
-	found := listStopping(report.MaskFindings(p, slice.Filter(findings, newStopTest(p.FailOn))), p.FailOn)
-	return checkEdits(p.FailOn, report.ListEdits(p), found)
+	found := listStopping(report.MaskFindings(p.Plan, slice.Filter(findings, newStopTest(p.FailOn))), p.FailOn)
+	return checkEdits(p.FailOn, report.ListEdits(p.Plan), found)
 }
 
 // newStopTest returns the test whether a finding stops a run.

@@ -125,11 +125,11 @@ func TestRefusalIsMaskedAsInTheDiff(t *testing.T) {
 	effect.SetPredicate("loses its Pods: no Pod has tenant=c0rrect-horse")
 	effect.IsEffect = true
 	effect.Sources = []*plan.Object{service}
-	p := &plan.Plan{FailOn: failOn, Findings: plan.Findings{effect}}
+	p := &plan.Plan{FailOn: failOn, Remarks: plan.Findings{effect}}
 
-	shown := report.New(p, p.Masker)
+	shown := report.New(plan.NewReview(p), p.Masker)
 
 	assert.NotContains(t, shown.Effects[0].Message, "c0rrect-horse")
 	assert.Contains(t, FindInReport(shown)[0].Message, shown.Effects[0].Message)
-	assert.Equal(t, FindInReport(shown), FindInFindings(p, Diff))
+	assert.Equal(t, FindInReport(shown), FindInFindings(plan.NewReview(p), Diff))
 }

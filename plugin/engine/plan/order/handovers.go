@@ -148,8 +148,8 @@ func (g *Graph) copyEdges(from, to int) {
 	}
 }
 
-// dropOverruledWaits removes the waits of an object that have no edge, because they would form a cycle.
-func (g *Graph) dropOverruledWaits(node int, h *plan.Handover) {
+// WithoutOverruledWaits returns the handover of an object without the waits that have no edge, because they would form a cycle.
+func (g *Graph) WithoutOverruledWaits(node int, h plan.Handover) plan.Handover {
 	isOverruled := func(w plan.Wait) bool {
 		return w.Purpose != plan.ForAdmission && !slices.ContainsFunc(g.Nodes[node].After, func(e Edge) bool {
 			return e.On < len(g.objects) && g.objects[e.On].Ref == w.For
@@ -159,4 +159,5 @@ func (g *Graph) dropOverruledWaits(node int, h *plan.Handover) {
 		h.Waits = slice.Reject(h.Waits, isOverruled)
 		h.WhyUnawaited = "the order of the run puts it first"
 	}
+	return h
 }

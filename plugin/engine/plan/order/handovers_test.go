@@ -56,7 +56,7 @@ func TestOrderOfManifestsOverrulesTheWaitOfTraffic(t *testing.T) {
 	g, err = g.WithStages([]Stage{{Manifest: "first"}, {Manifest: "m", After: []string{"first"}}})
 	require.NoError(t, err)
 	assert.Equal(t, 0, g.Sequence[0])
-	g.dropOverruledWaits(0, &service.Handover)
+	service.Handover = g.WithoutOverruledWaits(0, service.Handover)
 	assert.False(t, service.Handover.AwaitsPodsOf(service.Ref))
 	assert.NotEmpty(t, service.Handover.WhyUnawaited)
 }

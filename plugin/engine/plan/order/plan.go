@@ -1,8 +1,6 @@
 package order
 
 import (
-	"slices"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 )
@@ -31,39 +29,4 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 		}
 	}
 	return New(in, config)
-}
-
-// Check sets the plan's OrderErr if its objects can't be ordered, and warns about change rules
-// without an effect. A plan without changes needs no order.
-func Check(p *plan.Plan) {
-	if p.Writes() {
-		graph, err := ForPlan(p.Objects, p.Rules)
-		p.Findings.AddCautions(plan.TypeOrder, graph.Warnings)
-		reportOrder(p, graph, err)
-	}
-}
-
-// CheckStages sets the plan's OrderErr if it can't also keep the order of its manifests.
-func CheckStages(p *plan.Plan, stages []Stage) {
-	ordered := slices.ContainsFunc(stages, func(s Stage) bool { return len(s.After) > 0 || s.Before || s.Written || s.Behind })
-	if p.OrderErr != nil || !ordered || !p.Writes() {
-		return
-	}
-	graph, err := ForPlan(p.Objects, p.Rules)
-	if err == nil {
-		graph, err = graph.WithStages(stages)
-	}
-	reportOrder(p, graph, err)
-}
-
-// reportOrder tells a plan that it has no order, or which of its waits the order has dropped.
-func reportOrder(p *plan.Plan, graph Graph, err error) {
-	p.OrderErr = err
-	if err != nil {
-		p.Findings.Add(plan.Caution(plan.TypeOrder, "the plan can't be applied: %s", err))
-		return
-	}
-	for i, o := range p.Objects {
-		graph.dropOverruledWaits(i, &o.Handover)
-	}
 }

@@ -15,7 +15,7 @@ import (
 // findAdded finds the fields that people added to a recorded object.
 func findAdded(_ context.Context, s *subject) (err error) {
 	c := s.comparison
-	if !s.recorded || !c.policy.FindAdded {
+	if !s.recorded {
 		return nil
 	}
 	s.Added, err = newAddedSearch(s, c.files, s.Live).Find()
@@ -43,7 +43,7 @@ func newAddedSearch(s *subject, desired, live map[string]any) added.Search {
 // mayHaveAdded reports whether a later run may find added fields in this version of the object.
 // Such an object gets no proof, so that every run compares it.
 func mayHaveAdded(s *subject, live map[string]any) bool {
-	if !s.planner.Policy.FindAdded || !added.IsTouchedByHand(live, s.planner.Policy.Rules) {
+	if !added.IsTouchedByHand(live, s.planner.Policy.Rules) {
 		return false
 	}
 	found, err := newAddedSearch(s, compare.Normalize(s.Desired.Body), live).Find()

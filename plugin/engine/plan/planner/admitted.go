@@ -21,7 +21,7 @@ import (
 
 // keepAdmitted keeps the live values that admission made of values that are unchanged in the files.
 // It then compares the object again.
-func keepAdmitted(ctx context.Context, s *subject) error {
+func (p ownProcedure) keepAdmitted(ctx context.Context, s *subject) error {
 	c := s.comparison
 	var edits []fields.Edit
 	for _, f := range findAdmitted(s) {
@@ -33,15 +33,13 @@ func keepAdmitted(ctx context.Context, s *subject) error {
 	if len(edits) == 0 {
 		return nil
 	}
-	if c.sendAsNew == nil {
-		c.sendAsNew = s.Request.Send
-	}
-	s.edit(edits, edits)
+	reserveForReplacement(s.Request.Send)(s)
+	edit(edits, edits)(s)
 	s.Request.Patch = nil
 	c.result = nil
 	c.dryRunErr = nil
 	c.obstacles = nil
-	return runSteps(ctx, s, []step{compareWithLive, dryRunUpdate})
+	return runSteps(ctx, s, []step{compareWithLive, p.predict})
 }
 
 // findAdmitted returns the rewritten fields that an update would revert. It also notes which fields

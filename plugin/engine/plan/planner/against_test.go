@@ -60,5 +60,5 @@ status: {a: 2}
 	}
 	require.Equal(t, map[string]plan.Op{"same": plan.OpNone, "changed": plan.OpUpdate, "new": plan.OpCreate, "gone": plan.OpDelete, "status": plan.OpUpdate}, ops)
 	require.ElementsMatch(t, []string{"change .data.a", "remove .data.old"}, lines(p.Objects[1].Differences))
-	require.NotContains(t, report.New(p, mask.New(nil)).Objects[4].Before["data"], "b", "secrets are masked here too")
+	require.NotContains(t, report.New(plan.NewReview(p), mask.New(nil)).Objects[4].Before["data"], "b", "secrets are masked here too")
 }

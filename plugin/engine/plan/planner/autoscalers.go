@@ -2,11 +2,9 @@ package planner
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
@@ -24,22 +22,10 @@ func findScaled(inputs []Input) map[object.Ref]bool {
 	return out
 }
 
-// checkAutoscalerRead returns the error of a failed list of autoscalers. A missing right only leaves a note.
-func checkAutoscalerRead(s *subject, err error) error {
-	if cluster.IsFailedRead(err) {
-		return fmt.Errorf("find its autoscaler: %w", err)
-	}
-	if err != nil {
-		s.addSkippedCheck("which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
-			s.planner.Actor.DescribeDenial("list them"))
-	}
-	return nil
-}
-
 // markLostAutoscalers marks the targets of the autoscalers that the run deletes first. An autoscaler that a guard
 // keeps, or that isn't selected, still decides the count.
-func markLostAutoscalers(ctx context.Context, d *draft) {
-	if !d.planner.DeletesGovernorsFirst {
+func markLostAutoscalers(ctx context.Context, d *Draft) {
+	if !d.planner.RuleList.deletesGovernorsFirst() {
 		return
 	}
 	targets := map[object.Ref]bool{}

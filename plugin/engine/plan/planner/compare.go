@@ -19,6 +19,7 @@ import (
 // comparison is the input for the decision about one existing object.
 type comparison struct {
 	policy    Policy
+	procedure procedure
 	schema    *openapi.Schema
 	custom    bool
 	ownership compare.Ownership
@@ -44,6 +45,8 @@ type comparison struct {
 	autoscalerDeparted bool
 	// derivesTypes is set if the types of a NetworkPolicy follow its rules.
 	derivesTypes bool
+	// guardsSecretValues is set if the values that others have written into a Secret are reported.
+	guardsSecretValues bool
 	// sendsRepeats is set if the body to send repeats items, which only a patch can write.
 	sendsRepeats bool
 	// sendAsNew is the body for a replacement, if the body to send has values that admission made or the server derives,
@@ -83,7 +86,7 @@ func compareWithLive(_ context.Context, s *subject) error {
 	c := s.comparison
 	// Without a last-applied object, a desired status is compared with the live one.
 	if c.applied != nil || c.desired["status"] == nil {
-		c.excluded = append(rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live), c.policy.Excluded...)
+		c.excluded = append(rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live), statusPath())
 	}
 	c.local = compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, c.excluded)
 	if c.basis == plan.BasisFields {

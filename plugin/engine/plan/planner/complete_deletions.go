@@ -16,7 +16,7 @@ import (
 )
 
 // newGuards returns the filters that a removed entry must pass before its object is deleted.
-func newGuards(ctx context.Context, d *draft) []prune.Filter {
+func newGuards(ctx context.Context, d *Draft) []prune.Filter {
 	claims := d.planner.Claims
 	policy := d.planner.Policy
 	claimed := func(c prune.Candidate) (string, error) {
@@ -31,7 +31,7 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	}
 	var hooks prune.Hook
 	confined := prune.OtherNamespace{}
-	for _, in := range d.inputs {
+	for _, in := range d.planner.Manifests {
 		confined[in.Manifest] = in.OnlyNamespace
 		hooks.Refs = append(hooks.Refs, in.Hooks...)
 	}
@@ -42,12 +42,12 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 		}
 	}
 	guards := append([]prune.Filter{confined, hooks}, prune.EntryFilters(desired, policy.FieldManager, claimed, policy.Prune)...)
-	if policy.Guards != nil {
-		return append(guards, policy.Guards...)
+	if own := d.planner.RuleList.Guards; own != nil {
+		return append(guards, own...)
 	}
 	if !policy.PruneProtected {
 		outliving := prune.Outlives{}
-		for _, in := range d.inputs {
+		for _, in := range d.planner.Manifests {
 			outliving[in.Manifest] = in.ListOutliving()
 		}
 		guards = append(guards, outliving)
@@ -56,7 +56,7 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 }
 
 // planDeletions deletes, refuses, forgets or keeps each entry that was removed from the files.
-func planDeletions(d *draft, guards []prune.Filter, spared map[object.Ref]string) {
+func planDeletions(d *Draft, guards []prune.Filter, spared map[object.Ref]string) {
 	for _, e := range d.removed {
 		m := d.manifest(e.manifest)
 		live := d.live[e.ref]
@@ -69,18 +69,18 @@ func planDeletions(d *draft, guards []prune.Filter, spared map[object.Ref]string
 		kept := prune.First(guards, candidate)
 		switch {
 		case kept == nil:
-			d.plan.Objects = append(d.plan.Objects, newDeletion(d, e))
+			d.Plan.Objects = append(d.Plan.Objects, newDeletion(d, e))
 		case kept.Refused:
 			o := newDeletion(d, e)
 			o.SetOp(plan.OpRefuse, kept.Reason)
 			if kept.Filter == (prune.ProtectedKinds{}).Name() {
 				o.Remedy = plan.PruneProtected
 			}
-			d.plan.Objects = append(d.plan.Objects, o)
+			d.Plan.Objects = append(d.Plan.Objects, o)
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
 			m.NoteKept(e.ref, kept.Reason)
-			d.plan.Findings.Add(plan.Caution(plan.TypeDeletion, "%s", d.describeForgotten(e.ref, kept)).About(e.ref))
+			d.Plan.Remarks.Add(plan.Caution(plan.TypeDeletion, "%s", d.describeForgotten(e.ref, kept)).About(e.ref))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {
 				m.Moved++
@@ -95,19 +95,19 @@ func planDeletions(d *draft, guards []prune.Filter, spared map[object.Ref]string
 			stays.Outlives = kept.Filter == (prune.Outlives{}).Name()
 			stays.Unchecked = kept.ReadErr != nil && d.planner.Prune && candidate.Entry.WhySpared == ""
 			stays.IsHeld = stays.Unchecked && cluster.IsFailedRead(kept.ReadErr)
-			d.plan.Leftover = append(d.plan.Leftover, stays)
+			d.Plan.Leftover = append(d.Plan.Leftover, stays)
 		}
 	}
 }
 
-func (d *draft) describeForgotten(ref object.Ref, kept *prune.Kept) string {
-	if kept.Advice == "" || d.planner.HasNoFlags {
+func (d *Draft) describeForgotten(ref object.Ref, kept *prune.Kept) string {
+	if kept.Advice == "" || len(d.planner.Commands) == 0 {
 		return kept.Describe(ref)
 	}
 	return kept.Describe(ref) + ". " + kept.Advice
 }
 
-func (d *draft) dropMovesNote(ref object.Ref) {
+func (d *Draft) dropMovesNote(ref object.Ref) {
 	for _, s := range d.subjects {
 		if s.Ref == ref {
 			s.Findings = slice.Reject(s.Findings, func(f plan.Finding) bool { return f.IsMove })
@@ -117,12 +117,12 @@ func (d *draft) dropMovesNote(ref object.Ref) {
 
 // newShared describes an object that is left to another record, and whether the other guards keep
 // it too.
-func newShared(d *draft, e *removedEntry, guards []prune.Filter) plan.Shared {
+func newShared(d *Draft, e *removedEntry, guards []prune.Filter) plan.Shared {
 	others := slice.Filter(guards, func(f prune.Filter) bool { return f.Name() != (prune.OtherRecord{}).Name() })
 	return plan.Shared{Object: newDeletion(d, e), Entry: e.entry, Kept: prune.First(others, e.candidate(d.live[e.ref]))}
 }
 
-func newDeletion(d *draft, e *removedEntry) *plan.Object {
+func newDeletion(d *Draft, e *removedEntry) *plan.Object {
 	o := &plan.Object{
 		Manifest:     e.manifest,
 		Ref:          e.ref,
@@ -155,12 +155,11 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 }
 
 // describeLeftovers adds the facts of the run to the left-over objects.
-func describeLeftovers(d *draft) {
-	for i, l := range d.plan.Leftover {
+func describeLeftovers(d *Draft) {
+	for i, l := range d.Plan.Leftover {
 		if l.Reason == "" {
-			d.plan.Leftover[i].Reason = d.planner.Unpruned.Reason
-			d.plan.Leftover[i].HasEmptyFile = d.planner.Unpruned.HasEmptyFile
+			d.Plan.Leftover[i].Reason = d.planner.Unpruned.Reason
+			d.Plan.Leftover[i].HasEmptyFile = d.planner.Unpruned.HasEmptyFile
 		}
-		d.plan.Leftover[i].Destroy = d.planner.Destroys
 	}
 }

@@ -20,11 +20,11 @@ import (
 
 // dryRunCreations asks the server about the new objects of a run that also updates others. A refusal would otherwise
 // leave half a release.
-func dryRunCreations(ctx context.Context, d *draft) error {
+func dryRunCreations(ctx context.Context, d *Draft) error {
 	changesLive := func(s *subject) bool {
 		return s.Live != nil && (s.Op == plan.OpUpdate || s.Op == plan.OpReplace || s.Op == plan.OpError || s.Op.IsRefusal())
 	}
-	if !d.planner.DryRunCreatesWithUpdates || !slices.ContainsFunc(d.subjects, changesLive) {
+	if !d.planner.RuleList.ChecksCreations || !slices.ContainsFunc(d.subjects, changesLive) {
 		return nil
 	}
 	return cluster.RunUntilError(ctx, d.planner.concurrency(), d.subjects, func(_ int, s *subject) error {
@@ -33,7 +33,7 @@ func dryRunCreations(ctx context.Context, d *draft) error {
 }
 
 // deferDryRuns lifts the refusals that the run itself may resolve.
-func deferDryRuns(ctx context.Context, d *draft) error {
+func deferDryRuns(ctx context.Context, d *Draft) error {
 	if err := findCurrentHolders(ctx, d); err != nil {
 		return err
 	}
@@ -57,14 +57,14 @@ func deferDryRuns(ctx context.Context, d *draft) error {
 	return nil
 }
 
-func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []plan.Wait) {
+func findWaitsAfterRefusal(ctx context.Context, d *Draft, s *subject) (waits []plan.Wait) {
 	if len(s.currentHolders) > 0 {
 		return listWaitsForCurrentHolders(s)
 	}
 	refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
-	causes, err := refusal.FindCauses(ctx, slices.Concat(d.plan.Objects, listDepartingRules(d, s)), d.pods)
+	causes, err := refusal.FindCauses(ctx, slices.Concat(d.Plan.Objects, listDepartingRules(d, s)), d.Pods)
 	if err != nil && len(causes) == 0 {
-		s.addSkippedCheck("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error()))
+		remark(newSkippedCheck("whether this run changes the server of the refusing webhook: " + s.Scrub(err.Error())))(s)
 	}
 	for _, cause := range causes {
 		wait := plan.Wait{For: cause.Ref, Until: plan.UntilWritten, Purpose: plan.ForAdmission}
@@ -81,8 +81,8 @@ func findWaitsAfterRefusal(ctx context.Context, d *draft, s *subject) (waits []p
 
 // listDepartingRules returns the admission rules that the run may delete before it writes an object. Package handover
 // refuses that object if they stay.
-func listDepartingRules(d *draft, s *subject) (deletions []*plan.Object) {
-	if !d.planner.DeletesGovernorsFirst {
+func listDepartingRules(d *Draft, s *subject) (deletions []*plan.Object) {
+	if !d.planner.RuleList.deletesGovernorsFirst() {
 		return nil
 	}
 	for _, e := range listPruned(d, kinds.IsAdmissionRule) {

@@ -36,9 +36,9 @@ type currentHolder struct {
 }
 
 // findCurrentHolders finds the exchanges of a plan. It sends no request unless an exclusive value moves to a new object.
-func findCurrentHolders(ctx context.Context, d *draft) error {
+func findCurrentHolders(ctx context.Context, d *Draft) error {
 	index := indexCurrentHolders(d)
-	if len(index) == 0 || !d.planner.HandsOver {
+	if len(index) == 0 || d.planner.RuleList.handovers == nil {
 		return nil
 	}
 	for _, s := range d.subjects {
@@ -53,7 +53,7 @@ func findCurrentHolders(ctx context.Context, d *draft) error {
 }
 
 // addRefusedNextHolder sets the current holders of an object if the server refuses it because of them.
-func addRefusedNextHolder(ctx context.Context, d *draft, s *subject, index map[links.Exclusive][]currentHolder) error {
+func addRefusedNextHolder(ctx context.Context, d *Draft, s *subject, index map[links.Exclusive][]currentHolder) error {
 	if s.Op != plan.OpCreate && s.refusalErr == nil {
 		return nil
 	}
@@ -85,7 +85,7 @@ func addRefusedNextHolder(ctx context.Context, d *draft, s *subject, index map[l
 
 // addAcceptedNextHolder notes the collisions that an object may report during the run. An earlier run may have
 // written it.
-func addAcceptedNextHolder(d *draft, s *subject, index map[links.Exclusive][]currentHolder) {
+func addAcceptedNextHolder(d *Draft, s *subject, index map[links.Exclusive][]currentHolder) {
 	for _, value := range slice.Filter(links.ListExclusives(s.Ref, s.Desired.Body), links.Exclusive.IsReported) {
 		for _, g := range index[value] {
 			d.possibleExchanges = append(d.possibleExchanges, handover.Exchange{CurrentHolder: g.ref, NextHolder: s.Object, Value: value.String()})
@@ -94,7 +94,7 @@ func addAcceptedNextHolder(d *draft, s *subject, index map[links.Exclusive][]cur
 }
 
 // newExchange asks whether a deleted current holder could be restored.
-func newExchange(ctx context.Context, d *draft, g currentHolder, nextHolder *subject) (x handover.Exchange, err error) {
+func newExchange(ctx context.Context, d *Draft, g currentHolder, nextHolder *subject) (x handover.Exchange, err error) {
 	x = handover.Exchange{CurrentHolder: g.ref, NextHolder: nextHolder.Object, Value: g.value.String()}
 	if g.removed == nil {
 		return x, nil
@@ -117,7 +117,7 @@ func newExchange(ctx context.Context, d *draft, g currentHolder, nextHolder *sub
 // dryRunRestoration returns the message of a policy that would refuse to recreate a deleted current holder, or "".
 // The server runs admission before it finds that the name exists. Other refusals prove nothing, since the live
 // current holder still has its host, its ports and its share of a quota.
-func dryRunRestoration(ctx context.Context, d *draft, g currentHolder, body map[string]any) (denial string, _ error) {
+func dryRunRestoration(ctx context.Context, d *Draft, g currentHolder, body map[string]any) (denial string, _ error) {
 	body = object.StripServerFields(compare.WithoutStatus(body))
 	options := cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager}
 	_, err := d.planner.Cluster.Create(ctx, g.removed.mapping, body, options)
@@ -142,7 +142,7 @@ func validateNewService(ctx context.Context, s *subject) error {
 	if s.Ref.GroupKind() != kinds.Service || s.Live != nil {
 		return nil
 	}
-	_, err := s.planner.procedure().dryRunCreate(ctx, s, removeNodePorts(s.Request.Send))
+	_, err := s.planner.RuleList.procedure.dryRunCreate(ctx, s, removeNodePorts(s.Request.Send))
 	if isInterrupted(err) {
 		return err
 	}
@@ -170,7 +170,7 @@ func removeNodePorts(service map[string]any) map[string]any {
 	return service
 }
 
-func indexCurrentHolders(d *draft) map[links.Exclusive][]currentHolder {
+func indexCurrentHolders(d *Draft) map[links.Exclusive][]currentHolder {
 	index := map[links.Exclusive][]currentHolder{}
 	add := func(g currentHolder, desired map[string]any) {
 		if d.live[g.ref] == nil {

@@ -1,19 +1,15 @@
 package planner
 
-import (
-	"slices"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-)
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 
 // A finding is a message for the user. The planner works on many objects in parallel, so each object collects its own
 // findings. collectFindings copies them into the plan at the end. They are printed even if the object is unchanged.
 
 // collectFindings adds the findings of all objects to the plan.
-func collectFindings(d *draft) {
+func collectFindings(d *Draft) {
 	for _, s := range d.subjects {
 		warnAboutDuplicateItems(s)
-		d.plan.Findings.Add(s.planFindings...)
+		d.Plan.Remarks.Add(s.planFindings...)
 	}
 }
 
@@ -27,24 +23,18 @@ func warnAboutDuplicateItems(s *subject) {
 	}
 	for _, item := range s.repeats {
 		if !item.hasEffect {
-			s.addCaution(plan.TypeInput, item.text+": the entry without an effect is left out")
+			remark(s.newCaution(plan.TypeInput, item.text+": the entry without an effect is left out"))(s)
 		}
 	}
 }
 
-// addCaution reports a likely mistake in the object, with its file and line. It masks the text. A caution stops no run.
-func (s *subject) addCaution(findingType, text string) {
-	finding := plan.Caution(findingType, "%s: %s: %s", s.Desired.Origin, s.Ref, s.Scrub(text))
-	s.addPlanFinding(finding.In(s.Manifest).About(s.Ref))
+// newCaution describes a likely mistake in the object, with its file and line. It masks the text. A caution stops no run.
+func (s *subject) newCaution(findingType, text string) plan.Finding {
+	return plan.Caution(findingType, "%s: %s: %s", s.Desired.Origin, s.Ref, s.Scrub(text)).In(s.Manifest).About(s.Ref)
 }
 
-// addSkippedCheck reports a check that couldn't be made, usually because the user lacks a permission. The text completes
+// newSkippedCheck describes a check that couldn't be made, usually because the user lacks a permission. The text completes
 // "not checked: …". The finding names no object, so that the same text from many objects is printed once.
-func (s *subject) addSkippedCheck(text string) {
-	s.addPlanFinding(plan.NotChecked(plan.TypePermission, "not checked: %s", text))
-}
-
-// addPlanFinding never writes into the old slice, because a copy of the subject may share it.
-func (s *subject) addPlanFinding(finding plan.Finding) {
-	s.planFindings = append(slices.Clip(s.planFindings), finding)
+func newSkippedCheck(text string) plan.Finding {
+	return plan.NotChecked(plan.TypePermission, "not checked: %s", text)
 }

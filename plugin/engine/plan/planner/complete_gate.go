@@ -5,38 +5,46 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // checkDeletions passes all deletions and replacements through the gate of package deletion.
-func checkDeletions(ctx context.Context, d *draft) {
-	gate := d.planner.NewGate(d.pods, d.inputs)
+func checkDeletions(ctx context.Context, d *Draft) {
+	gate := d.NewGate()
 	for _, e := range d.removed {
 		if kinds.IsWorkload(e.ref) && d.live[e.ref] == nil && e.isDeletedIfMissing() {
 			gate.Missing = append(gate.Missing, &plan.Object{Manifest: e.manifest, Ref: e.ref, Live: e.entry.LastApplied()})
 		}
 	}
-	gate.Check(ctx, d.plan)
+	gate.Check(ctx, d.Plan)
 }
 
-// NewGate returns the gate for the deletions of a run.
-func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
+// FindGatePolicy adds the user's choices to the options of the caller.
+func (p Planner) FindGatePolicy() deletion.Policy {
+	policy := p.RuleList.Gate
+	policy.PruneProtected = p.PruneProtected
+	policy.PruneDependents = p.PruneDependents
+	return policy
+}
+
+// NewGate returns the gate for the deletions of the run.
+func (d *Draft) NewGate() deletion.Gate {
+	p := d.planner
 	gate := deletion.Gate{
 		Cluster:       p.Cluster,
-		Pods:          live,
-		Policy:        p.Policy.Policy,
+		Pods:          d.Pods,
+		Policy:        p.FindGatePolicy(),
 		FieldManager:  p.FieldManager,
 		Stages:        p.Stages,
 		PreviewClaims: p.PreviewClaims,
 		Commands:      p.Commands,
-		SparesClaim:   p.SparesClaim,
+		SparesClaim:   p.RuleList.SparesClaim,
 		Selector:      p.Selector,
 		IsByHand:      p.Rules.IsByHand,
 	}
-	for _, in := range inputs {
+	for _, in := range p.Manifests {
 		gate.Desired = append(gate.Desired, in.Objects...)
 		gate.Hooks = append(gate.Hooks, in.Hooks...)
 		created := in.ListCreatedNamespaces()

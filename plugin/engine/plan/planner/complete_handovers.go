@@ -11,39 +11,47 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
+// Handovers has the options of that phase.
+type Handovers struct {
+	handover.Options
+	// YieldsToFailOn leaves a rolling update alone if the run doesn't wait, and --fail-on names the second writer.
+	YieldsToFailOn bool
+}
+
+func (l *RuleList) deletesGovernorsFirst() bool {
+	return l.handovers != nil && l.handovers.DeletesGovernorsFirst
+}
+
 // planHandovers orders the changes in which objects take over traffic, a volume, a host or a port.
-func planHandovers(ctx context.Context, d *draft) error {
-	if !d.planner.HandsOver {
+func planHandovers(ctx context.Context, d *Draft) error {
+	if d.planner.RuleList.handovers == nil {
 		return nil
 	}
 	handovers := handover.Planner{
-		Pods:              d.pods,
+		Pods:              d.Pods,
 		Staying:           listStaying(d),
 		Missing:           listMissing(d),
 		Unselected:        listUnselected(d),
 		OtherRoutes:       d.otherRoutes,
 		Exchanges:         d.exchanges,
 		PossibleExchanges: d.possibleExchanges,
-		ExplainUnprunable: d.planner.ExplainUnprunable,
 		NoWait:            d.planner.NoWait,
-		Restores:          d.planner.Restores,
-
-		DeletesGovernorsFirst: d.planner.DeletesGovernorsFirst,
+		Options:           d.planner.RuleList.handovers.Options,
 	}
-	if err := handovers.Plan(ctx, d.plan); err != nil {
+	if err := handovers.Plan(ctx, d.Plan); err != nil {
 		return err
 	}
 	return dryRunSuccessors(ctx, d)
 }
 
 // listStaying returns the live objects that have left the files, and that are no objects of the plan.
-func listStaying(d *draft) (all []handover.Departing) {
+func listStaying(d *Draft) (all []handover.Departing) {
 	isPlanned := map[object.Ref]bool{}
 	reasons := map[object.Ref]string{}
-	for _, o := range d.plan.Objects {
+	for _, o := range d.Plan.Objects {
 		isPlanned[o.Ref] = true
 	}
-	for _, l := range d.plan.Leftover {
+	for _, l := range d.Plan.Leftover {
 		reasons[l.Ref()] = l.Reason
 	}
 	for _, e := range d.removed {
@@ -56,7 +64,7 @@ func listStaying(d *draft) (all []handover.Departing) {
 			})
 		}
 	}
-	for _, o := range d.plan.Omitted {
+	for _, o := range d.Plan.Omitted {
 		if o.IsRemovedFromFiles() && o.Live != nil {
 			all = append(all, handover.Departing{Ref: o.Ref, Live: o.Live, WhyStays: "it isn't selected"})
 		}
@@ -65,14 +73,14 @@ func listStaying(d *draft) (all []handover.Departing) {
 }
 
 // listMissing returns the recorded objects that have left the files, and that no longer exist.
-func listMissing(d *draft) sets.Set[object.Ref] {
+func listMissing(d *Draft) sets.Set[object.Ref] {
 	all := sets.New[object.Ref]()
 	for _, e := range d.removed {
 		if d.live[e.ref] == nil {
 			all.Insert(e.ref)
 		}
 	}
-	for _, o := range d.plan.Omitted {
+	for _, o := range d.Plan.Omitted {
 		if o.IsRemovedFromFiles() && o.Live == nil {
 			all.Insert(o.Ref)
 		}
@@ -81,7 +89,7 @@ func listMissing(d *draft) sets.Set[object.Ref] {
 }
 
 // dryRunSuccessors asks the server about the new workloads for which old ones are deleted.
-func dryRunSuccessors(ctx context.Context, d *draft) error {
+func dryRunSuccessors(ctx context.Context, d *Draft) error {
 	for _, s := range d.subjects {
 		if s.Op != plan.OpCreate || !s.Handover.HasWait(plan.ForRival) {
 			continue
@@ -105,9 +113,9 @@ func dryRunSuccessors(ctx context.Context, d *draft) error {
 }
 
 // listUnselected returns the objects of the manifests that aren't part of the run.
-func listUnselected(d *draft) sets.Set[object.Ref] {
+func listUnselected(d *Draft) sets.Set[object.Ref] {
 	all := sets.New[object.Ref]()
-	for _, in := range d.inputs {
+	for _, in := range d.planner.Manifests {
 		if in.Unselected {
 			for _, o := range in.Objects {
 				all.Insert(o.Ref())

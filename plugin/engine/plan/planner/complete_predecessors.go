@@ -3,7 +3,6 @@ package planner
 import (
 	"context"
 	"regexp"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,14 +18,14 @@ import (
 
 // pairPredecessors compares each generated ConfigMap and Secret with the one that had its place
 // before, and finds the drift that is lost with that one. Other new objects may get a similar one. It changes no operation.
-func pairPredecessors(ctx context.Context, d *draft) {
+func pairPredecessors(ctx context.Context, d *Draft) {
 	var removed []*plan.Object
 	for _, e := range d.removed {
 		if isConfig(e.ref) && d.live[e.ref] != nil && e.movedTo == "" {
 			removed = append(removed, newDeletion(d, e))
 		}
 	}
-	refs := findPredecessors(d.plan.Objects, removed)
+	refs := findPredecessors(d.Plan.Objects, removed)
 	for _, s := range d.subjects {
 		ref, found := refs[s.Object]
 		if !found {
@@ -41,9 +40,7 @@ func pairPredecessors(ctx context.Context, d *draft) {
 			}
 		}
 		if live != nil {
-			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool {
-				return in.Manifest == s.Manifest
-			})].findEntry(ref)
+			entry, _ := d.findInput(s.Manifest).findEntry(ref)
 			setPredecessor(s.Object, &plan.Object{
 				Ref:     ref,
 				Live:    live.Object,

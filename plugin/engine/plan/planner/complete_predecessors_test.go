@@ -66,7 +66,7 @@ func TestPredecessorKeepsItsSecretsMasked(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := Against(fixture.Objects(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a-111111, namespace: shop}, data: {mode: fast}}"), nil, nil, nil)
 			setPredecessor(p.Objects[0], &plan.Object{Ref: configMap, Live: fixture.Body(t, old), Masking: tt.masking}, fixture.Body(t, tt.applied))
-			text, err := json.Marshal(report.New(p, mask.New(nil)))
+			text, err := json.Marshal(report.New(plan.NewReview(p), mask.New(nil)))
 			require.NoError(t, err)
 			assert.Contains(t, string(text), `"token"`)
 			assert.NotContains(t, string(text), "horse")

@@ -22,7 +22,7 @@ const PreviewAdvice = "set the manifest's kustomize.namespace, yaml.namespace or
 
 // confinePreview keeps a preview away from the objects of others in the namespace of a lasting environment.
 // If it has no object in a namespace of its own, its files probably ignore that namespace.
-func confinePreview(d *draft) {
+func confinePreview(d *Draft) {
 	bounds := d.planner.Preview
 	if len(bounds.Hosts) == 0 {
 		return
@@ -31,7 +31,7 @@ func confinePreview(d *draft) {
 		return o.Namespace() != "" &&
 			(o.Namespace() == bounds.Own || (bounds.Own == "" && bounds.Hosts[o.Namespace()] == ""))
 	}
-	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
+	hasOwn := slices.ContainsFunc(d.planner.Manifests, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
 	for _, s := range d.subjects {
 		namespace := kinds.FindNamespace(s.Ref)
 		if bounds.Hosts[namespace] == "" {
@@ -47,7 +47,7 @@ func confinePreview(d *draft) {
 		case !hasOwn:
 			s.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
 		case s.Op == plan.OpCreate:
-			s.addCaution(plan.TypeOwnership, place+", but the preview creates this object there")
+			remark(s.newCaution(plan.TypeOwnership, place+", but the preview creates this object there"))(s)
 		case s.Op == plan.OpNone || s.changesOnlyLabel():
 			s.SetOp(plan.OpSkip, "")
 			s.AddFinding(plan.Note(plan.TypeOwnership, "%s, so the preview uses this object without adopting it", place))

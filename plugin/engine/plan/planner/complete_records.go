@@ -14,10 +14,10 @@ import (
 )
 
 // listManifests adds the manifests that are part of the run to the plan.
-func listManifests(d *draft) {
-	for _, in := range d.inputs {
+func listManifests(d *Draft) {
+	for _, in := range d.planner.Manifests {
 		if !in.Unselected {
-			d.plan.Manifests = append(d.plan.Manifests, plan.Manifest{
+			d.Plan.Manifests = append(d.Plan.Manifests, plan.Manifest{
 				Name:             in.Manifest,
 				Record:           in.Record,
 				DefaultNamespace: in.DefaultNamespace,
@@ -28,13 +28,13 @@ func listManifests(d *draft) {
 }
 
 // manifest returns a manifest that is part of the run.
-func (d *draft) manifest(name string) *plan.Manifest {
-	return &d.plan.Manifests[slices.IndexFunc(d.plan.Manifests, func(m plan.Manifest) bool { return m.Name == name })]
+func (d *Draft) manifest(name string) *plan.Manifest {
+	return &d.Plan.Manifests[slices.IndexFunc(d.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == name })]
 }
 
 // dropForeignEntries stops tracking objects that now have the annotation kapp.k14s.io/exists, or whose takeover a
 // rollback undoes. It doesn't change the objects.
-func dropForeignEntries(d *draft) {
+func dropForeignEntries(d *Draft) {
 	for _, s := range d.subjects {
 		if s.recorded && s.Ownership.IsReturned && s.Op == plan.OpNone { // otherwise it leaves the record after its write
 			m := d.manifest(s.Manifest)
@@ -46,25 +46,25 @@ func dropForeignEntries(d *draft) {
 			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record",
 				rules.KappExists))
 			m.NoteKept(s.Ref, kept.Reason)
-			d.plan.Findings.Add(plan.Caution(plan.TypeOwnership, "%s", kept.Describe(s.Ref)).About(s.Ref))
+			d.Plan.Remarks.Add(plan.Caution(plan.TypeOwnership, "%s", kept.Describe(s.Ref)).About(s.Ref))
 		}
 	}
 }
 
 // planRepairs finds the records that must be written although their objects are unchanged. It skips
 // a manifest if the selection omits all of it.
-func planRepairs(d *draft) {
+func planRepairs(d *Draft) {
 	subjects := map[string][]*subject{}
 	for _, s := range d.subjects {
 		subjects[s.Manifest] = append(subjects[s.Manifest], s)
 	}
-	for _, in := range d.inputs {
+	for _, in := range d.planner.Manifests {
 		if in.Unselected || in.Record == nil {
 			continue
 		}
 		m := d.manifest(in.Manifest)
 		isOfManifest := func(o *plan.Object) bool { return o.Manifest == m.Name }
-		if !d.plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.plan.Objects, isOfManifest) {
+		if !d.Plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.Plan.Objects, isOfManifest) {
 			m.Repair = findRepair(in, subjects[m.Name], m)
 		}
 	}
@@ -145,7 +145,7 @@ func hasStaleEntry(s *subject) bool {
 	if hasNewUID && slices.Contains(s.record.ListApplySetIDs(), applySetLabel(s.Live)) {
 		return true // it was restored from a backup
 	}
-	if s.entry.ContentHash == s.ContentHash || (s.differsOnlyByRules && !s.planner.SyncsHashes) {
+	if s.entry.ContentHash == s.ContentHash || (s.differsOnlyByRules && !s.planner.NeedsExactHashes) {
 		return false
 	}
 	same, err := s.entry.Has(s.Desired, s.planner.Hasher)
@@ -154,13 +154,13 @@ func hasStaleEntry(s *subject) bool {
 
 // warnAboutMistypedManifests warns about manifests without a record whose refused objects belong to
 // another manifest.
-func warnAboutMistypedManifests(d *draft) {
+func warnAboutMistypedManifests(d *Draft) {
 	for _, s := range d.subjects {
 		if s.recordExists || s.claim.Manifest == "" || s.isOtherEnvironment(s.claim) || s.Op != plan.OpRefuse {
 			continue
 		}
 		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?",
 			s.Manifest, s.claim.Manifest)
-		d.plan.Findings.Add(plan.Caution(plan.TypeTarget, "%s", text).In(s.Manifest))
+		d.Plan.Remarks.Add(plan.Caution(plan.TypeTarget, "%s", text).In(s.Manifest))
 	}
 }

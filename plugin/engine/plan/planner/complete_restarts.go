@@ -28,7 +28,7 @@ func mayRestart(s *subject) bool {
 
 // planRestarts plans the readers of changed settings again, with a higher count of restarts. So a restart is an ordinary
 // update for all later steps.
-func planRestarts(ctx context.Context, d *draft) error {
+func planRestarts(ctx context.Context, d *Draft) error {
 	if !ptr.Deref(d.planner.RestartsStale, false) {
 		return nil
 	}
@@ -42,7 +42,7 @@ func planRestarts(ctx context.Context, d *draft) error {
 	})
 }
 
-func findChangedSettings(d *draft) map[object.Ref]changedSetting {
+func findChangedSettings(d *Draft) map[object.Ref]changedSetting {
 	found := map[object.Ref]changedSetting{}
 	for _, s := range d.subjects {
 		isSetting := s.Ref.GroupKind() == kinds.ConfigMap || s.Ref.GroupKind() == kinds.Secret
@@ -85,17 +85,12 @@ func planRestart(ctx context.Context, s *subject, changed map[object.Ref]changed
 		return nil
 	}
 
-	handover := s.Handover
-	*s.Object = *s.unplanned
-	s.proven = false
-	s.planFindings = nil
-	s.Past.Awaited = s.Past.Awaited || due > 0 // the earlier run may have ended during the restart
+	start := *s.unplanned
+	start.Past.Awaited = start.Past.Awaited || due > 0 // the earlier run may have ended during the restart
 	if restarts {
-		s.Restart = plan.Restart{Count: count + 1, Sources: sources}
+		start.Restart = plan.Restart{Count: count + 1, Sources: sources}
 	}
-	err = planObject(ctx, s, live)
-	s.Handover = handover
-	return err
+	return planAgain(ctx, s, start, live)
 }
 
 // listChangedSources returns the changed settings in which a workload reads a changed key, sorted.

@@ -12,48 +12,58 @@ import (
 )
 
 // omitUnselected moves the objects that the user didn't select to Plan.Omitted.
-func omitUnselected(d *draft) error {
-	p := d.planner
-	if !p.selectsPart() {
+func omitUnselected(d *Draft) error {
+	left, err := listOmitted(d)
+	if err != nil {
+		return err
+	}
+	if len(left) == 0 {
 		return nil
 	}
-	whole := *d.plan
-	whole.Objects = slices.Clone(d.plan.Objects)
+	d.Plan.Omitted = left
+	omitted := map[object.Ref]bool{}
+	for _, o := range left {
+		omitted[o.Ref] = true
+	}
+	d.Plan.Objects = slices.DeleteFunc(d.Plan.Objects, func(o *plan.Object) bool { return omitted[o.Ref] })
+	d.subjects = slices.DeleteFunc(d.subjects, func(s *subject) bool { return omitted[s.Ref] })
+	d.removed = slices.DeleteFunc(d.removed, func(e *removedEntry) bool { return omitted[e.ref] })
+	refuseWithoutParent(d.Plan)
+	refuseWithoutCause(d.Plan, omitted)
+	return nil
+}
+
+// listOmitted returns the desired and the departing objects that the user didn't select.
+func listOmitted(d *Draft) (omitted []*plan.Object, _ error) {
+	p := d.planner
+	if p.Only.Empty() && len(p.Except) == 0 {
+		return nil, nil
+	}
+	whole := *d.Plan
+	whole.Objects = slices.Clone(d.Plan.Objects)
 	for _, e := range d.removed {
 		if e.movedTo == "" { // otherwise the entry follows the desired object
 			whole.Objects = append(whole.Objects, newSelectable(d, e))
 		}
 	}
-	selected, err := report.New(&whole, whole.Masker).Matches(p.Only)
-	if err != nil {
-		return err
-	}
-	omitted := map[object.Ref]bool{}
+	selected, err := report.New(plan.NewReview(&whole), whole.Masker).Matches(p.Only)
 	for i, o := range whole.Objects {
 		if p.Except[o.Ref] || !selected[i] {
-			omitted[o.Ref] = true
-			d.plan.Omitted = append(d.plan.Omitted, o)
+			omitted = append(omitted, o)
 		}
 	}
-	d.plan.Objects = slices.DeleteFunc(d.plan.Objects, func(o *plan.Object) bool { return omitted[o.Ref] })
-	d.subjects = slices.DeleteFunc(d.subjects, func(s *subject) bool { return omitted[s.Ref] })
-	d.removed = slices.DeleteFunc(d.removed, func(e *removedEntry) bool { return omitted[e.ref] })
-	refuseWithoutParent(d.plan)
-	refuseWithoutCause(d.plan, omitted)
-	return nil
+	return omitted, err
 }
 
-func (p Planner) selectsPart() bool { return !p.Only.Empty() || len(p.Except) > 0 }
-
 // isSelected decides about a removed entry before the desired objects are planned.
-func isSelected(d *draft, e *removedEntry) bool {
+func isSelected(d *Draft, e *removedEntry) bool {
 	alone := &plan.Plan{Objects: []*plan.Object{newSelectable(d, e)}}
-	return !d.planner.Except[e.ref] && report.New(alone, d.plan.Masker).HasMatch(d.planner.Only)
+	return !d.planner.Except[e.ref] && report.New(plan.NewReview(alone), d.Plan.Masker).HasMatch(d.planner.Only)
 }
 
 // newSelectable converts a removed entry to an object for the selection. The guards haven't run
 // yet.
-func newSelectable(d *draft, e *removedEntry) *plan.Object {
+func newSelectable(d *Draft, e *removedEntry) *plan.Object {
 	if d.live[e.ref] == nil {
 		return &plan.Object{Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping}
 	}

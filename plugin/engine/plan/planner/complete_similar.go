@@ -59,8 +59,8 @@ func (n newcomers) pair(departed []*plan.Object) {
 
 // pairSimilar compares each new object with a similar one that has left the files. It uses the last apply of that
 // object, since the live one has the defaults of the server. It changes no operation.
-func pairSimilar(d *draft) {
-	n := listNewcomers(d.plan.Objects)
+func pairSimilar(d *Draft) {
+	n := listNewcomers(d.Plan.Objects)
 	removed := slice.Filter(d.removed, func(e *removedEntry) bool {
 		return n.mayResemble(e.ref) && d.live[e.ref] != nil && e.movedTo == "" && e.entry.LastApplied() != nil
 	})

@@ -8,7 +8,7 @@ import (
 // writeUnchanged makes the plan also write the compared objects that are unchanged, as the original
 // tool does on every apply. It skips objects that are never updated. No live value changes, but the
 // write takes over fields that another manager spelled differently.
-func writeUnchanged(d *draft) {
+func writeUnchanged(d *Draft) {
 	for _, s := range d.subjects {
 		if s.Op != plan.OpNone || s.Live == nil || s.comparison == nil || s.Strategy.Update == rules.UpdateSkip {
 			continue

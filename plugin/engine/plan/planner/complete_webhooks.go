@@ -13,8 +13,8 @@ import (
 
 // markHarmlessWebhooks finds the new webhook configurations that needn't wait for their server. If a read fails, the
 // configuration waits.
-func markHarmlessWebhooks(ctx context.Context, d *draft) {
-	for _, o := range d.plan.Objects {
+func markHarmlessWebhooks(ctx context.Context, d *Draft) {
+	for _, o := range d.Plan.Objects {
 		if o.Op != plan.OpCreate || !kinds.IsWebhookConfiguration(o.Ref) {
 			continue
 		}
@@ -34,7 +34,7 @@ func markHarmlessWebhooks(ctx context.Context, d *draft) {
 func mayBeBuiltIn(r kinds.WebhookResource) bool { return r.Group == "*" || kinds.IsBuiltIn(r.Group) }
 
 // hasAnyObject reports whether the cluster has an object of one of the resources.
-func hasAnyObject(ctx context.Context, d *draft, resources []kinds.WebhookResource) (bool, error) {
+func hasAnyObject(ctx context.Context, d *Draft, resources []kinds.WebhookResource) (bool, error) {
 	groups := sets.New[string]()
 	for _, r := range resources {
 		groups.Insert(r.Group)

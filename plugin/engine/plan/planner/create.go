@@ -2,13 +2,17 @@ package planner
 
 import (
 	"context"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -17,27 +21,22 @@ import (
 func planNew(ctx context.Context, s *subject) error {
 	readSchema(ctx, s, false)
 	desired, status := buildRequest(s)
-	s.repeats = findRepeats(s.Ref, desired)
-	if len(s.repeats) > 0 {
-		desired = fields.Apply(desired, removals(s.repeats))
-		s.Request.Send = fields.Apply(s.Request.Send, removals(s.repeats))
-	}
 	s.SetOp(plan.OpCreate, "")
-	s.Request.HasRepeats = s.planner.Restores && len(removals(s.repeats)) < len(s.repeats)
 	s.Request.Status = status
-	s.Diff.After = desired
 	mustExist := s.entry.UID != "" && s.entry.ContentHash != "" && s.Past.JobEnd == ""
 	s.Past.Missing = mustExist && s.lastRun().Result != state.ResultRunning // a killed run may have deleted it
 	n := s.Strategy.ReplicasOnCreation
 	if n != nil {
 		s.Request.Send = fields.Set(s.Request.Send, replicasPath(), *n)
-		s.Diff.After = fields.Set(desired, replicasPath(), *n)
 	}
-	if err := createSingleWriter(ctx, s); err != nil {
+	s.comparison = &comparison{desired: desired}
+	if err := follow(ctx, s, slices.Concat(s.planner.RuleList.create, s.planner.RuleList.rewrite)); err != nil {
 		return err
 	}
-	if s.Request.AddsRecreate {
-		desired = withRecreate(desired)
+	desired = s.comparison.desired
+	s.Diff.After = desired
+	if n != nil {
+		s.Diff.After = fields.Set(desired, replicasPath(), *n)
 	}
 	if err := checkNew(ctx, s, desired); err != nil {
 		return err
@@ -69,7 +68,7 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 		return nil
 	}
 	s.hasTriedCreation = true
-	result, err := s.planner.procedure().dryRunCreate(ctx, s, s.Request.Send)
+	result, err := s.planner.RuleList.procedure.dryRunCreate(ctx, s, s.Request.Send)
 	switch {
 	case isInterrupted(err):
 		return err
@@ -89,7 +88,7 @@ func dryRunUnchecked(ctx context.Context, s *subject) error {
 		return nil
 	}
 	s.hasTriedCreation = true
-	_, err := s.planner.procedure().dryRunCreate(ctx, s, s.Request.Send)
+	_, err := s.planner.RuleList.procedure.dryRunCreate(ctx, s, s.Request.Send)
 	if isInterrupted(err) {
 		return err
 	}
@@ -132,4 +131,23 @@ func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
 	default:
 		s.Fail(newCreateError(s, err))
 	}
+}
+
+// isRemovedByTTL reports whether a recorded Job has ended, and only stays until Kubernetes has deleted its Pods.
+func isRemovedByTTL(s *subject, live *unstructured.Unstructured) bool {
+	awaitsOnlyPods := slices.Equal(live.GetFinalizers(), []string{metav1.FinalizerDeleteDependents})
+	isOwn := s.entry.UID == string(live.GetUID())
+	return isOwn && live.GetDeletionTimestamp() != nil && awaitsOnlyPods && readiness.ReadJobEnd(live.Object) != ""
+}
+
+// planAfterRemoval plans a new Job as a replacement, so that the run first waits for the end of the deletion.
+func planAfterRemoval(ctx context.Context, s *subject) error {
+	s.whyDeferred = "the earlier Job still has its name"
+	err := planNew(ctx, s)
+	if s.Op == plan.OpCreate {
+		s.SetOp(plan.OpReplace, "the earlier Job has ended, and is being deleted")
+		s.Past.Missing = false
+		s.Strategy.Propagation = metav1.DeletePropagationForeground
+	}
+	return err
 }

@@ -36,8 +36,8 @@ func decideOp(_ context.Context, s *subject) error {
 	return nil
 }
 
-// decision is the operation and the differences of one object.
-type decision struct {
+// operation is the result of decide: the operation and the differences of one object.
+type operation struct {
 	op            plan.Op
 	force         bool
 	shown, hidden []plan.Difference
@@ -45,8 +45,8 @@ type decision struct {
 
 // decide turns the verdicts of one existing object into one operation. One conflict refuses the
 // whole object, unless conflicts are forced.
-func decide(c *comparison) decision {
-	var out decision
+func decide(c *comparison) operation {
+	var out operation
 	hasConflict := false
 	for _, j := range judgeAll(c) {
 		if j.verdict == plan.VerdictIneffective || (j.verdict == plan.VerdictServer && !j.asked) {

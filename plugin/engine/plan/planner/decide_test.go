@@ -120,8 +120,8 @@ func TestDecide(t *testing.T) {
 			policy.ForceConflicts = tc.force
 			d, a, l := fixture.Thing(t, tc.d), fixture.Thing(t, tc.a), fixture.Thing(t, tc.l)
 			e := &comparison{
-				local: compare.Bodies(d, a, l, s, false, policy.Excluded), ownership: managed(t, tc.owners),
-				result: fixture.Thing(t, tc.result), live: l, schema: s, desired: d, applied: a, policy: policy,
+				local: compare.Bodies(d, a, l, s, false, []fieldpath.Path{statusPath()}), ownership: managed(t, tc.owners),
+				result: fixture.Thing(t, tc.result), live: l, schema: s, desired: d, applied: a, policy: policy, procedure: ownProcedure{},
 			}
 			got := decide(e)
 			require.Equal(t, tc.op, got.op)
@@ -137,7 +137,7 @@ func TestLocalVerdictIsUsedWithoutDryRun(t *testing.T) {
 	d, l := fixture.Thing(t, "spec: {replicas: 1}"), fixture.Thing(t, "spec: {replicas: 3}")
 	e := &comparison{
 		local: compare.Bodies(d, d, l, s, false, nil), ownership: managed(t, nil),
-		live: l, schema: s, desired: d, applied: d, policy: ManifestPolicy(),
+		live: l, schema: s, desired: d, applied: d, policy: ManifestPolicy(), procedure: ownProcedure{},
 	}
 	require.Equal(t, plan.OpUpdate, decide(e).op)
 }
@@ -178,9 +178,9 @@ func TestPlanFindsConflictsWithOwnersOfStringData(t *testing.T) {
 	for _, field := range []string{"stringData: {k: ours}", "data: {k: b3Vycw==}"} {
 		reader := &busyCluster{live: &unstructured.Unstructured{Object: live}}
 		desired := object.Object{Body: fixture.Body(t, "apiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: shop}\n"+field)}
-		got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), []Input{{
+		got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), withRules(Input{
 			Manifest: "m", Objects: []object.Object{desired}, Record: &state.Record{Manifest: "m"},
-		}})
+		}))
 		require.NoError(t, err)
 		require.Len(t, got.Objects, 1)
 		o := got.Objects[0]

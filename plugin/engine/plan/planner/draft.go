@@ -25,11 +25,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// draft is a plan that is being made.
-type draft struct {
+// Draft is a plan that is being made. A Rule only reads it.
+type Draft struct {
+	Plan *plan.Plan
+	// Pods reads other objects, each once.
+	Pods    *pods.Reader
 	planner *Planner
-	inputs  []Input
-	plan    *plan.Plan
 	// subjects are the desired objects, and removed the entries that left the files.
 	subjects []*subject
 	removed  []*removedEntry
@@ -39,20 +40,24 @@ type draft struct {
 	exchanges, possibleExchanges []handover.Exchange
 	// otherRoutes are the Ingresses and routes outside the run that the same lists have returned.
 	otherRoutes []*unstructured.Unstructured
-	pods        *pods.Reader
 }
+
+// FieldManager returns the manager of the run's applies.
+func (d *Draft) FieldManager() string { return d.planner.FieldManager }
 
 // subject is a desired object that is being planned.
 type subject struct {
 	*plan.Object
-	// policyTypes is nil unless a first comparison has shown that a NetworkPolicy needs these types.
-	policyTypes []any
-	strategy    strategyChoice
-	// keepsEdits and isUnrecorded are from Input.
-	keepsEdits, isUnrecorded bool
-
-	planner *Planner
-	run     *planContext
+	// found is the live object, or nil. The rules of the phase start get it before Live is set.
+	found *unstructured.Unstructured
+	// lesson is nil in the first comparison.
+	lesson *lesson
+	// isRevised is set if a Rule has changed Desired.
+	isRevised bool
+	// keepsEdits, isUnrecorded and isReplaceable are from Input.
+	keepsEdits, isUnrecorded, isReplaceable bool
+	planner                                 *Planner
+	run                                     *planContext
 	// record is nil for an object that isn't tracked. hasCharts is set if its manifest has releases.
 	record    *state.Record
 	hasCharts bool
@@ -128,21 +133,22 @@ type planContext struct {
 
 // newDraft finds the resource of every desired object, and of every record entry whose object was
 // removed from the files.
-func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
+func newDraft(ctx context.Context, p *Planner) (*Draft, error) {
 	p.Masker = p.Masker.WithSecrets(p.Hasher.Secrets)
-	d := &draft{
+	d := &Draft{
 		planner: p,
-		inputs:  inputs,
-		pods:    pods.NewReader(p.Cluster),
-		plan: &plan.Plan{
-			Context: p.Cluster.Context(),
-			Rules:   p.Policy.Rules,
-			Masker:  p.Masker,
-			FailOn:  p.FailOn,
+		Pods:    pods.NewReader(p.Cluster),
+		Plan: &plan.Plan{
+			Actor:    p.Actor,
+			Commands: p.Shell,
+			Context:  p.Cluster.Context(),
+			Rules:    p.Policy.Rules,
+			Masker:   p.Masker,
+			FailOn:   p.FailOn,
 
 			RestartsStale: p.RestartsStale,
 		},
-		removed: collectRemoved(ctx, p, inputs),
+		removed: collectRemoved(ctx, p, p.Manifests),
 	}
 	d.subjects = collectSubjects(ctx, d)
 	if err := ctx.Err(); err != nil {
@@ -154,10 +160,10 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 }
 
 // collectSubjects lists the objects of the manifests that are part of the run.
-func collectSubjects(ctx context.Context, d *draft) []*subject {
+func collectSubjects(ctx context.Context, d *Draft) []*subject {
 	var out []*subject
 	p := d.planner
-	inputs := d.inputs
+	inputs := d.planner.Manifests
 	run := &planContext{
 		labels:      map[string]bool{},
 		definitions: findDefinedKinds(inputs),
@@ -166,7 +172,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 		workloads:   indexWorkloads(inputs),
 		pruned:      findPruned(d.removed),
 		claims:      indexClaims(inputs),
-		pods:        d.pods,
+		pods:        d.Pods,
 	}
 	scaled := findScaled(inputs)
 	namespaces := findNamespaces(inputs)
@@ -222,11 +228,12 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	}
 	s.Past.Awaited = s.entry.Awaited || s.entry.JobEnd == readiness.JobFailed
 	s.keepsEdits = in.KeepsEdits
+	s.isReplaceable = in.Replaceable.Has(ref)
 	s.isUnrecorded = in.Unrecorded.Has(ref)
 	s.Masking = newMasking(p, s.entry, s.previous.entry)
 	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error
-	s.Strategy, err = p.Policy.readStrategy(o.Body)
+	s.Strategy, err = p.RuleList.ReadStrategy(o.Body)
 	s.Strategy.Authoritative = in.Authoritative
 	s.Strategy.WaitTimeout = cmp.Or(s.Strategy.WaitTimeout, in.WaitTimeout)
 	if err == nil {
@@ -238,10 +245,14 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	if err != nil {
 		s.failAtOrigin(err)
 	} else if reason, refused := in.Refused[ref]; refused {
-		s.SetOp(plan.OpRefuse, reason)
-		s.Ownership.IsInOtherManifest = true
+		s.refuseForInput(reason)
 	}
 	return s
+}
+
+func (s *subject) refuseForInput(reason string) {
+	s.SetOp(plan.OpRefuse, reason)
+	s.Ownership.IsInOtherManifest = true
 }
 
 func findMapping(ctx context.Context, s *subject) error {

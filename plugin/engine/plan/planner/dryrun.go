@@ -33,10 +33,6 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 	if !c.mayDiffer() {
 		return nil
 	}
-	if c.policy.InfersFromOwners {
-		predictWithoutDryRun(s)
-		return nil
-	}
 	if s.Mapping.SupportsOnlyPut() {
 		s.Request.Send = newUpdate(s).Merge()
 		s.AddFinding(plan.Note(plan.TypeComparison, "its kind does not support patches: the whole object is sent"))
@@ -147,8 +143,8 @@ func (ownProcedure) dryRunCreate(ctx context.Context, s *subject, body map[strin
 const probeName = "tazuna-dry-run-probe"
 
 // dryRunAsNew dry-runs the creation of an existing object under an unused name.
-func dryRunAsNew(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
-	return s.planner.procedure().dryRunCreate(ctx, s, fields.Set(s.Request.Send, fieldpath.MakePathOrDie("metadata", "name"), probeName))
+func dryRunAsNew(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
+	return s.planner.RuleList.procedure.dryRunCreate(ctx, s, fields.Set(body, fieldpath.MakePathOrDie("metadata", "name"), probeName))
 }
 
 func checkDryRunSupport(ctx context.Context, s *subject) error {

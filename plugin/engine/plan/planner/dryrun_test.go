@@ -49,7 +49,7 @@ func TestPlanNeverWritesForADiff(t *testing.T) {
 		c := &putCluster{rehearses: rehearses}
 		c.live = &unstructured.Unstructured{Object: fixture.Body(t, "apiVersion: example.com/v1\nkind: Parcel\nmetadata: {name: a, uid: u, resourceVersion: '7'}\nspec: {a: 1, theirs: 2}")}
 		desired := object.Object{Body: putBody(t, `{a: 3}`)}
-		got, err := Planner{Cluster: c, Policy: ManifestPolicy()}.Plan(t.Context(), []Input{{Manifest: "m", Objects: []object.Object{desired}}})
+		got, err := Planner{Cluster: c, Policy: ManifestPolicy()}.Plan(t.Context(), withRules(Input{Manifest: "m", Objects: []object.Object{desired}}))
 		require.NoError(t, err)
 		o := got.Objects[0]
 		require.Equal(t, plan.OpUpdate, o.Op)

@@ -67,7 +67,7 @@ func because(j judgedFinding, c *comparison) string {
 	case plan.VerdictDrift:
 		return "the value was changed in the cluster since the last apply, and an apply restores it"
 	case plan.VerdictConflict:
-		return c.policy.procedure().explainConflict(listManagers(c.ownership.Others(j.Finding)))
+		return c.procedure.explainConflict(listManagers(c.ownership.Others(j.Finding)))
 	case plan.VerdictRemove:
 		return "the field was removed from the files, and no other manager owns it"
 	case plan.VerdictRelease:

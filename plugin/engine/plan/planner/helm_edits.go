@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -19,13 +20,17 @@ import (
 
 // predictWithoutDryRun drops the findings that come from the server or from admission. In place of a dry-run's result,
 // it sets the live object without the edits since Helm's last write.
-func predictWithoutDryRun(s *subject) {
+func predictWithoutDryRun(_ context.Context, s *subject) error {
 	c := s.comparison
+	if !c.mayDiffer() {
+		return nil
+	}
 	isHelm := newHelmMatcher(c.ownership)
 	edits := slice.Filter(c.local.Findings, func(f compare.Finding) bool { return isEditSinceHelm(s, f, isHelm) })
 	c.local.Findings = slices.Concat(edits, findAtomicAdditions(c, edits))
 
 	c.result = restoreDesired(c.live, c.local.Findings)
+	return nil
 }
 
 // restoreDesired returns a live object with the desired values of findings. Missing items go to the end of their list.

@@ -31,31 +31,37 @@ type HelmUpgrade struct {
 	KeepMarks map[object.Ref]bool
 }
 
-// NewHelmPolicy returns the policy that predicts Helm. It takes the choices that Helm has too from user.
+// NewHelmPolicy returns the choices that Helm makes. It takes those that Helm has too from user.
 func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
 	return Policy{
-		otherProcedure:     &upgrade,
-		FieldManager:       upgrade.FieldManager,
-		ForceConflicts:     user.ForceConflicts,
-		Prune:              true,
-		KeepsHeadless:      true,
-		SkipsPolicyTypes:   true,
-		ForgetsJobRuns:     true,
-		NeedsSchemas:       true,
-		CreatableNamespace: upgrade.Release.Namespace, // Helm can't install it from the chart
-		Policy:             deletion.Policy{PruneProtected: true, PruneDependents: true},
-		Strategies:         func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
-		IgnoreSchema:       !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
-		FindAdded:          true,
-		Excluded:           user.Excluded,
-		Refresh:            user.Refresh,
-		DryRunCreates:      user.DryRunCreates,
-		FailOn:             user.FailOn,
+		FieldManager:    upgrade.FieldManager,
+		ForceConflicts:  user.ForceConflicts,
+		Prune:           true,
+		PruneProtected:  true,
+		PruneDependents: true,
+		IgnoreSchema:    !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
+		Refresh:         user.Refresh,
+		DryRunCreates:   user.DryRunCreates,
+		FailOn:          user.FailOn,
 	}
 }
 
+// HelmRules returns the list that predicts Helm.
+func HelmRules(upgrade HelmUpgrade) RuleList {
+	return RuleList{
+		start:        []objectRule{findJobEnd},
+		create:       []objectRule{repeatedItems{}.dropInNew},
+		Gate:         deletion.Policy{AdvisesForget: true},
+		IsAdopted:    func(compare.Author) bool { return false },
+		ReadStrategy: func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
+		procedure:    &upgrade,
+	}
+}
+
+func (*HelmUpgrade) canSkipSchema() bool { return false }
+
 // listStages is short, since Helm has no rules, no takeover and no replacement.
-func (u *HelmUpgrade) listStages() []step {
+func (u *HelmUpgrade) listStages(*RuleList) []step {
 	return []step{
 		startComparison, u.findDeployed, findAdded, compareWithLive, u.dryRunUpdate, findOverwrittenAdded, decideOp,
 		markUnverified, blockRejected, u.noteFailure,
@@ -95,37 +101,37 @@ func (u *HelmUpgrade) noteFailure(_ context.Context, s *subject) error {
 }
 
 // complete plans no handovers. Helm has only one guard for its deletions.
-func (u *HelmUpgrade) complete(ctx context.Context, d *draft) error {
+func (u *HelmUpgrade) complete(ctx context.Context, d *Draft) error {
 	if err := deferDryRuns(ctx, d); err != nil {
 		return err
 	}
-	d.plan.IsOfHelm = true
+	d.Plan.IsOfHelm = true
 	for _, s := range d.subjects {
 		s.Past.Missing = s.Op == plan.OpCreate && s.recorded && s.Past.JobEnd == "" && !u.HasLaterRevisions
 		s.Handover = plan.Handover{}
 	}
 	listManifests(d)
 	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{u.KeepMarks}}, nil)
-	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
-	d.plan.GuardedDeletions = findGuardedDeletions(ctx, d)
+	maskSettings(ctx, d)
+	d.Plan.GuardedDeletions = findGuardedDeletions(ctx, d)
 	checkDeletions(ctx, d)
 	return nil
 }
 
 // findGuardedDeletions passes a copy of the plan through the gate, as an apply without further flags would. It returns
 // the deletions that the gate refuses.
-func findGuardedDeletions(ctx context.Context, d *draft) (guarded []object.Ref) {
+func findGuardedDeletions(ctx context.Context, d *Draft) (guarded []object.Ref) {
 	isDeletion := func(o *plan.Object) bool { return o.Op == plan.OpDelete }
-	if !slices.ContainsFunc(d.plan.Objects, isDeletion) {
+	if !slices.ContainsFunc(d.Plan.Objects, isDeletion) {
 		return nil
 	}
-	ours := plan.Plan{Actor: d.plan.Actor, Manifests: slices.Clone(d.plan.Manifests)}
-	for _, o := range d.plan.Objects {
+	ours := plan.Plan{Actor: d.Plan.Actor, Manifests: slices.Clone(d.Plan.Manifests)}
+	for _, o := range d.Plan.Objects {
 		ours.Objects = append(ours.Objects, new(*o))
 	}
 	deletions := slice.Filter(ours.Objects, isDeletion)
-	gate := d.planner.NewGate(d.pods, d.inputs)
-	gate.Policy = ManifestPolicy().Policy
+	gate := d.NewGate()
+	gate.Policy = ManifestRules().Gate
 	gate.Check(ctx, &ours)
 	for _, o := range deletions {
 		if o.Op == plan.OpRefuse {

@@ -97,3 +97,7 @@ func lines(list []plan.Difference) []string {
 	}
 	return out
 }
+
+func withRules(manifests ...Input) Inputs {
+	return Inputs{Manifests: manifests, RuleList: ManifestRules()}
+}

@@ -5,14 +5,51 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
+
+// Inputs has all that a caller knows about one plan.
+type Inputs struct {
+	Manifests []Input
+	RuleList  RuleList
+	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
+	Live map[object.Ref]*unstructured.Unstructured
+	// Selector is a label selector that the objects have once they are applied. If it is set, the
+	// planner never lists other objects of their kinds, and reads each missing object by name.
+	Selector string
+	// Spared has the objects that Prune leaves over, each with the reason.
+	Spared map[object.Ref]string
+	// Unpruned is zero unless Prune was turned off.
+	Unpruned Unpruned
+	// Preview is empty unless the manifests are those of a preview.
+	Preview PreviewBounds
+	// Stages has the order of the manifests. It may be empty.
+	Stages []order.Stage
+	// HelmNamespaces says where the last-applied objects of Helm's releases are stored.
+	HelmNamespaces storage.Namespaces
+	// NeedsExactHashes updates an entry even if the files have only changed values that rules keep from the cluster.
+	NeedsExactHashes bool
+	// CanDropUndeclared is set if the user can pass --validate. CreatableNamespace is the namespace that only
+	// --create-namespace can create, or "". An error then advises these flags.
+	CanDropUndeclared  bool
+	CreatableNamespace string
+}
+
+// Unpruned describes the left-over objects that no guard keeps.
+type Unpruned struct {
+	Reason string
+	// HasEmptyFile is that of plan.Leftover.
+	HasEmptyFile bool
+}
 
 // Input is one built manifest with its record. If Record is nil, no object counts as removed.
 type Input struct {
@@ -43,6 +80,8 @@ type Input struct {
 	KeepsEdits bool
 	// Unrecorded has the objects that killed runs may have written. A change without another author is then no edit.
 	Unrecorded sets.Set[object.Ref]
+	// Replaceable has objects of any kind that are replaced if the server refuses their update.
+	Replaceable sets.Set[object.Ref]
 	// RestoredHooks has those of Objects that belong to hooks, each as its hook wrote it last. No record lists them.
 	RestoredHooks map[object.Ref]state.Entry
 	// Returned has those of Objects that a rollback gives back to their earlier owners.

@@ -22,7 +22,7 @@ var errChangedMeanwhile = errors.New("the object kept changing during the compar
 
 // planObjects plans the subjects concurrently. It returns as soon as ctx ends, even during a long
 // step, such as a rule that matches every item of a large list. No step starts after that.
-func planObjects(ctx context.Context, d *draft) error {
+func planObjects(ctx context.Context, d *Draft) error {
 	done := make(chan error, 1)
 	go func() {
 		done <- cluster.RunUntilError(ctx, d.planner.concurrency(), d.subjects, func(_ int, s *subject) error {
@@ -48,7 +48,7 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 		err := planAgainstLive(ctx, s, live)
 		if !errors.Is(err, errChangedMeanwhile) {
 			addFacts(s.Object)
-			if s.Op == plan.OpCreate || s.refusalErr != nil || mayRestart(s) {
+			if s.Op == plan.OpCreate || s.refusalErr != nil || mayRestart(s) || len(s.planner.RuleList.Revise) > 0 {
 				s.unplanned = new(start)
 			}
 			return err
@@ -66,7 +66,12 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 }
 
 func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
-	if !skipRestoredJob(s) && planEndedJob(s, live) {
+	s.found = live
+	s.lesson = nil
+	if err := follow(ctx, s, s.planner.RuleList.start); err != nil {
+		return err
+	}
+	if s.Past.Finished {
 		return nil
 	}
 	if live != nil {
@@ -81,7 +86,7 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 			s.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 		}
 	case live == nil:
-		return runSteps(ctx, s, []step{planNew, respectEnvironments})
+		return runSteps(ctx, s, []step{planNew, phase(s.planner.RuleList.guard)})
 	case isRemovedByTTL(s, live):
 		return planAfterRemoval(ctx, s)
 	case live.GetDeletionTimestamp() != nil:
@@ -92,16 +97,16 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 	return nil
 }
 
-func (ownProcedure) listStages() []step {
+func (p ownProcedure) listStages(l *RuleList) []step {
 	return []step{
-		prepareDesired, findAdded, compareWithLive, planTakeover, checkNoSchemaNeeded, dryRunUpdate, keepAdmitted,
-		findOverwrittenAdded, removeAdded, decideOp, adjustOp, rerunLeftJob,
+		prepareDesired, findAdded, compareWithLive, planTakeover, checkNoSchemaNeeded, p.predict, p.keepAdmitted,
+		findOverwrittenAdded, removeAdded, decideOp, markUnverified, blockRejected, phase(l.adjust), phase(l.guard),
 	}
 }
 
 // planExisting runs the stages for an object that exists.
 func planExisting(ctx context.Context, s *subject) error {
-	if err := runWithSingleWriter(ctx, s, s.planner.procedure().listStages()); err != nil {
+	if err := compareWithRetry(ctx, s); err != nil {
 		return err
 	}
 	rememberUnchanged(s)
@@ -112,6 +117,43 @@ func planExisting(ctx context.Context, s *subject) error {
 		s.comparison = nil // it would take most of a large plan's memory
 	}
 	return nil
+}
+
+// lesson is what a first comparison has shown. The zero value only drops a Recreate that an earlier run has chosen.
+type lesson struct {
+	needsRecreate bool
+	policyTypes   []any
+}
+
+// compareWithRetry runs the stages, and repeats them once if a rule has learnt a lesson from their result.
+func compareWithRetry(ctx context.Context, s *subject) error {
+	l := &s.planner.RuleList
+	stages := l.procedure.listStages(l)
+	start := *s.Object
+	findings := s.planFindings
+	if err := runWithSchemaIfNeeded(ctx, s, stages); err != nil {
+		return err
+	}
+	if err := follow(ctx, s, l.retry); err != nil {
+		return err
+	}
+	if s.lesson == nil {
+		return nil
+	}
+	*s.Object = start
+	s.planFindings = findings
+	return runWithSchemaIfNeeded(ctx, s, stages)
+}
+
+// planAgain plans an object from its start. It keeps the waits, which a later phase has found.
+func planAgain(ctx context.Context, s *subject, start plan.Object, live *unstructured.Unstructured) error {
+	handover := s.Handover
+	*s.Object = start
+	s.proven = false
+	s.planFindings = nil
+	err := planObject(ctx, s, live)
+	s.Handover = handover
+	return err
 }
 
 // step is one part of planning an existing object. An error ends the whole plan. A problem of the

@@ -111,7 +111,7 @@ func TestPlanRereadsObjectsThatChangeMeanwhile(t *testing.T) {
 				Body:   fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop}\ndata: {k: new}"),
 				Origin: object.Origin{File: "a.yaml", Document: 1, Line: 1},
 			}
-			got, err := Planner{Cluster: &reader}.Plan(t.Context(), []Input{{Manifest: "m", Objects: []object.Object{desired}}})
+			got, err := Planner{Cluster: &reader}.Plan(t.Context(), withRules(Input{Manifest: "m", Objects: []object.Object{desired}}))
 			require.NoError(t, err)
 			require.Len(t, got.Objects, 1)
 			require.Equal(t, tt.op, got.Objects[0].Op)
@@ -133,7 +133,7 @@ func TestPlanBlocksTerminatingObjects(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			reader := &busyCluster{live: &unstructured.Unstructured{Object: fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop, "+tt.finalizers+"uid: u, deletionTimestamp: '2026-01-01T00:00:00Z'}\ndata: {k: v}")}}
 			desired := object.Object{Body: fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop}\ndata: {k: v}")}
-			got, err := Planner{Cluster: reader}.Plan(t.Context(), []Input{{Manifest: "m", Objects: []object.Object{desired}}})
+			got, err := Planner{Cluster: reader}.Plan(t.Context(), withRules(Input{Manifest: "m", Objects: []object.Object{desired}}))
 			require.NoError(t, err)
 			require.Len(t, got.Objects, 1)
 			require.Equal(t, plan.OpBlocked, got.Objects[0].Op)
@@ -153,6 +153,6 @@ func TestInterruptEndsPlanningDuringALongStep(t *testing.T) {
 		return ""
 	}
 	reader := &busyCluster{live: &unstructured.Unstructured{Object: fixture.Body(t, shopConfig)}}
-	_, err := Planner{Cluster: reader, Policy: Policy{Foreign: longStep}}.Plan(ctx, []Input{{Objects: fixture.Objects(t, shopConfig)}})
+	_, err := Planner{Cluster: reader}.Plan(ctx, Inputs{Manifests: []Input{{Objects: fixture.Objects(t, shopConfig)}}, RuleList: PackageRules(longStep)})
 	require.ErrorIs(t, err, context.Canceled)
 }

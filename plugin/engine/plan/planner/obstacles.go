@@ -88,7 +88,7 @@ func retryWithoutObstacles(ctx context.Context, s *subject, refusalErr error) (m
 // Some kinds, such as CustomResourceDefinitions, don't allow another name. It then dry-runs a patch
 // that replaces the live content with the desired content.
 func previewAsNew(ctx context.Context, s *subject) map[string]any {
-	if answer, err := dryRunAsNew(ctx, s); err == nil {
+	if answer, err := dryRunAsNew(ctx, s, s.Request.Send); err == nil {
 		return answer.Object
 	}
 	alone := fields.Copy(s.Request.Send)

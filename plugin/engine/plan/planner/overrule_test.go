@@ -37,9 +37,9 @@ func (tt ownersCase) check(t *testing.T) {
 	policy.Rules = ruleSet(t, `injectionRules:
 - {path: [spec, items], resourceMatchers: [allMatcher: {}]}
 - {path: [spec, caBundle], resourceMatchers: [allMatcher: {}]}`)
-	c := &comparison{policy: policy, custom: true, desired: body(tt.d), applied: body(tt.a), live: body(tt.l), ownership: managed(t, owners)}
+	c := &comparison{policy: policy, procedure: ownProcedure{}, custom: true, desired: body(tt.d), applied: body(tt.a), live: body(tt.l), ownership: managed(t, owners)}
 	w := &subject{Object: &plan.Object{Request: plan.Request{Send: body(tt.d)}}, comparison: c}
-	require.NoError(t, runSteps(t.Context(), w, []step{keepInjected, acceptRespelled, keepLiveValues, compareWithLive}))
+	require.NoError(t, runSteps(t.Context(), w, []step{phase([]objectRule{keepInjected, acceptRespelled}), keepLiveValues, compareWithLive}))
 	got := decide(c)
 	assert.Equal(t, tt.want, lines(got.shown))
 	assert.Equal(t, body(cmp.Or(tt.sent, tt.d)), w.Request.Send)

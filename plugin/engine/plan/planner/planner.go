@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -11,13 +12,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/deletion"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
@@ -41,6 +41,8 @@ type Reader interface {
 // Planner makes plans. It never writes.
 type Planner struct {
 	Cluster Reader
+	// Actor has the rights with which Cluster reads.
+	Actor plan.Actor
 	Policy
 	Hasher mask.Hasher
 	// Masker is that of the run. The planner adds the secrets of Hasher.
@@ -58,32 +60,29 @@ type Planner struct {
 	Verdicts VerdictCache
 	// Claims finds other records that list an object. If it is nil, the check is skipped.
 	Claims Claims
-	// HelmNamespaces says where the last-applied objects of Helm's releases are stored.
-	HelmNamespaces storage.Namespaces
-	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
-	Live map[object.Ref]*unstructured.Unstructured
-	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
-	CheckGeneratedSecrets, CheckNeededSecrets Check
-	// Spare is set if the run only deletes what it safely can. A refused deletion then leaves its object over.
-	Spare Spare
-	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
-	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
-	// ExplainUnprunable is that of handover.Planner.
-	ExplainUnprunable func(context.Context, object.Ref) (string, error)
-	// Stages and PreviewClaims are those of deletion.Gate.
-	Stages        []order.Stage
+	// IsPreview reports whether an environment is a preview. It may be nil.
+	IsPreview func(environment string) bool
+	// PreviewClaims is that of deletion.Gate.
 	PreviewClaims deletion.PreviewClaims
+	// Shell spells commands for the same cluster and user.
+	Shell shell.Builder
 	// Commands has the commands of each manifest. Without them, the plan advises none.
 	Commands map[string]plan.ManifestCommands
+
+	currentInputs
 }
 
+// currentInputs are set by Plan, and have the decisions of the phase Revise.
+type currentInputs = Inputs
+
 // Plan compares the inputs with their records and the cluster.
-func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
-	d, err := newDraft(ctx, &p, inputs)
+func (p Planner) Plan(ctx context.Context, inputs Inputs) (*Result, error) {
+	p.currentInputs = inputs
+	p.Manifests = slices.Clone(inputs.Manifests)
+	d, err := newDraft(ctx, &p)
 	if err != nil {
 		return nil, err
 	}
-	d.plan.Actor = p.Actor
 	if err := readLive(ctx, d); err != nil {
 		return nil, err
 	}
@@ -91,15 +90,15 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}
-	result := &Result{Plan: d.plan, Planner: p, Pods: d.pods, subjects: map[subjectKey]*subject{}}
+	result := &Result{Plan: d.Plan, Planner: p, Pods: d.Pods, subjects: map[subjectKey]*subject{}}
 	for _, s := range d.subjects {
-		d.plan.Objects = append(d.plan.Objects, s.Object)
+		d.Plan.Objects = append(d.Plan.Objects, s.Object)
 		result.subjects[subjectKey{s.Manifest, s.Ref}] = s
 	}
-	if err := d.planner.procedure().complete(ctx, d); err != nil {
+	if err := d.planner.RuleList.procedure.complete(ctx, d); err != nil {
 		return nil, err
 	}
-	return result, nil
+	return result, follow(ctx, d, p.RuleList.Finish)
 }
 
 // Result is a plan, and the facts that Replan and Proof need while it is applied.
@@ -168,4 +167,28 @@ func (r Result) Proof(o *plan.Object, live map[string]any) string {
 	s := *first
 	s.Object = o
 	return newProof(&s, live)
+}
+
+// UseHasher gives the objects their content hashes, once the run has created the cluster's first key. It is the only
+// change after Plan has returned, and alters no operation.
+func (r *Result) UseHasher(h mask.Hasher) error {
+	r.Planner.Hasher = h
+	for _, o := range r.Objects {
+		if o.Desired.Body == nil {
+			continue
+		}
+		hash, err := h.Content(o.Desired.Body)
+		if err != nil {
+			return fmt.Errorf("hash %s: %w", o.Ref, err)
+		}
+		o.ContentHash = hash
+	}
+	return nil
+}
+
+// Finish makes a plan from operations that the caller has chosen, without a comparison. Only the rules of that phase run.
+func (p Planner) Finish(ctx context.Context, start plan.Plan, inputs Inputs) (*plan.Plan, error) {
+	p.currentInputs = inputs
+	d := &Draft{planner: &p, Plan: &start, Pods: pods.NewReader(p.Cluster)}
+	return d.Plan, follow(ctx, d, p.RuleList.Finish)
 }

@@ -22,7 +22,7 @@ func TestAdoptedManagers(t *testing.T) {
 		{compare.Author{Manager: "kubectl-edit", Operation: "Update"}, false, false},
 		{compare.Author{Manager: "operator", Operation: "Apply"}, false, false},
 	} {
-		p := ManifestPolicy()
+		p := Planner{currentInputs: withRules()}
 		assert.Equal(t, tt.ours, p.adopts(tt.author), "%+v", tt.author)
 		before := p.digest()
 		p.AdoptApplied = true
@@ -31,11 +31,8 @@ func TestAdoptedManagers(t *testing.T) {
 	}
 }
 
-// Packages allow more changes than manifests, and adopt the fields of more managers.
-func TestPackagePolicy(t *testing.T) {
-	p := PackagePolicy()
-	assert.True(t, p.ForceConflicts && p.Prune && p.PruneProtected && p.RecreateRuns)
-	assert.False(t, p.Recreate, "other kinds are only recreated on request")
+func TestPackagesAdoptMoreManagers(t *testing.T) {
+	p := Planner{currentInputs: Inputs{RuleList: PackageRules(nil)}}
 	for _, ours := range []compare.Author{
 		{Manager: "helm", Operation: "Apply"},
 		{Manager: "helm", Operation: "Update"},

@@ -35,7 +35,7 @@ func planned(t *testing.T, p *Planner) *subject {
 }
 
 func TestProofNeedsLiveValuesEqualToSentValues(t *testing.T) {
-	p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here"}
+	p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here", currentInputs: withRules()}
 	tests := map[string]struct {
 		live string
 		want bool
@@ -91,7 +91,7 @@ func TestProven(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here"}
+			p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here", currentInputs: withRules()}
 			w, text := planned(t, &p), metadata
 			w.entry.InputKey = newProof(w, fixture.Body(t, provenLive))
 			require.NotEmpty(t, w.entry.InputKey)
@@ -131,7 +131,7 @@ func TestUntouched(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here"}
+			p := Planner{Policy: ManifestPolicy(), ClusterFingerprint: "here", currentInputs: withRules()}
 			w, text := planned(t, &p), metadata
 			w.entry.InputKey = newProof(w, fixture.Body(t, provenLive))
 			if tt.entry != nil {

@@ -33,7 +33,7 @@ type kindRead struct {
 	removed []*removedEntry
 	// labels are the ApplySet labels of the records that list objects of this kind.
 	labels map[string]bool
-	// only is Policy.Selector.
+	// only is Inputs.Selector.
 	only string
 }
 
@@ -56,7 +56,7 @@ func (r *kindRead) add(ref object.Ref, label string, applied bool) {
 }
 
 // readLive reads the live objects of a draft, grouped by kind.
-func readLive(ctx context.Context, d *draft) error {
+func readLive(ctx context.Context, d *Draft) error {
 	reads := groupByKind(d)
 	go readSchemasAhead(ctx, d.planner, listChangedKinds(reads))
 	lists := make([]liveObjects, len(reads))
@@ -99,13 +99,13 @@ func readLive(ctx context.Context, d *draft) error {
 // maxSharedLabels limits the size of a selector that also has the labels of other environments.
 const maxSharedLabels = 100
 
-func groupByKind(d *draft) []*kindRead {
+func groupByKind(d *Draft) []*kindRead {
 	byKind := map[schema.GroupVersionResource]*kindRead{}
 	var reads []*kindRead
 	find := func(m cluster.Mapping) *kindRead {
 		if byKind[m.GVR] == nil {
 			byKind[m.GVR] = newKindRead(d.planner.Cluster, m)
-			byKind[m.GVR].only = d.planner.Policy.Selector
+			byKind[m.GVR].only = d.planner.Selector
 			reads = append(reads, byKind[m.GVR])
 		}
 		return byKind[m.GVR]
@@ -127,7 +127,7 @@ func groupByKind(d *draft) []*kindRead {
 			r.add(e.ref, e.label, e.entry.ContentHash != "")
 		}
 	}
-	for _, in := range d.inputs {
+	for _, in := range d.planner.Manifests {
 		if in.Record == nil {
 			continue
 		}

@@ -60,7 +60,7 @@ func planClosed(t *testing.T, c *closed, record *state.Record, texts ...string) 
 	}
 	policy := ManifestPolicy()
 	policy.Prune = true
-	return Planner{Cluster: c, Policy: policy}.Plan(t.Context(), []Input{in})
+	return Planner{Cluster: c, Policy: policy}.Plan(t.Context(), withRules(in))
 }
 
 func recordOf(refs ...object.Ref) *state.Record {
@@ -95,7 +95,7 @@ func TestPlanWithoutPermissionToReadOneKind(t *testing.T) {
 	require.Contains(t, got.Leftover[0].Reason, "forbidden")
 	require.Empty(t, got.Manifests[0].Gone, "the object may still exist")
 
-	shown := report.New(got.Plan, mask.New(nil))
+	shown := report.New(plan.NewReview(got.Plan), mask.New(nil))
 	rest, unread := shown.Compared()
 	require.Equal(t, 2, unread, "the desired Secret and the one to prune")
 	require.Error(t, plan.UncheckedError(shown.Leftover))
@@ -162,7 +162,7 @@ func TestPlanDeletesThroughAnotherServedVersion(t *testing.T) {
 	policy.Prune = true
 	record := recordOf(widget)
 	record.Entries[0].UID = "1"
-	got, err := Planner{Cluster: c, Policy: policy}.Plan(t.Context(), []Input{{Manifest: "m", Record: record}})
+	got, err := Planner{Cluster: c, Policy: policy}.Plan(t.Context(), withRules(Input{Manifest: "m", Record: record}))
 	require.NoError(t, err)
 	require.Empty(t, got.Manifests[0].Gone, "an existing object stays in the record until it is deleted")
 	require.Len(t, got.Objects, 1)

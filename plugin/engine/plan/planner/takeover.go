@@ -75,7 +75,7 @@ func needsRecordLabel(s *subject) bool {
 	label := applySetLabel(s.Live)
 	isClaimed := s.claim.Manifest != ""
 	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool {
-		return e.Author.Manager == PackagePolicy().FieldManager
+		return e.Author.Manager == PackagesFieldManager
 	})
 	switch {
 	case s.label == "" || s.entry.ContentHash != "" || s.isOtherEnvironment(s.claim): // the user may lack the right to write a shared object

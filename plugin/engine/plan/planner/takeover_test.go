@@ -56,9 +56,9 @@ func TestPlanMovesOwnersOfAnUnservedVersion(t *testing.T) {
 	reader := &aged{}
 	reader.live = &unstructured.Unstructured{Object: fixture.Body(t, agedWidget)}
 	desired := object.Object{Body: fixture.Body(t, "apiVersion: demo.example/v1\nkind: Widget\nmetadata: {name: old, namespace: shop}\nspec: {size: 2, other: 1}")}
-	got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), []Input{{
+	got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), withRules(Input{
 		Manifest: "m", Objects: []object.Object{desired}, Record: &state.Record{Manifest: "m"},
-	}})
+	}))
 	require.NoError(t, err)
 	require.Len(t, got.Objects, 1)
 	o := got.Objects[0]
@@ -90,7 +90,7 @@ func TestUntrackedObjectsAreMarked(t *testing.T) {
 	planned := func(record *state.Record, owners ...map[string]any) *plan.Object {
 		reader := &busyCluster{live: &unstructured.Unstructured{Object: liveWith(t, shopConfig, owners...)}}
 		in := Input{Manifest: "m", Objects: fixture.Objects(t, shopConfig), Record: record}
-		got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), []Input{in})
+		got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), withRules(in))
 		require.NoError(t, err)
 		return got.Objects[0]
 	}

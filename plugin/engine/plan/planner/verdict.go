@@ -20,7 +20,7 @@ type judgedFinding struct {
 
 // judgeAll gives every finding a verdict.
 func judgeAll(c *comparison) []judgedFinding {
-	return c.policy.procedure().reviseVerdicts(c, judgeValues(c))
+	return c.procedure.reviseVerdicts(c, judgeValues(c))
 }
 
 func (ownProcedure) reviseVerdicts(c *comparison, list []judgedFinding) []judgedFinding {

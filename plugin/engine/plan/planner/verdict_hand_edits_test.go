@@ -31,6 +31,7 @@ func TestOnlyTheEditsOfPeopleAreHandEdits(t *testing.T) {
 		"a controller":               {deployment(), edited, "operator/Update", false},
 		"a deployer":                 {deployment(), edited, "kubectl/Apply", false},
 		"kubectl apply, new files":   {changed, edited, "kubectl-client-side-apply/Update", true},
+		"kubectl apply, a takeover":  {changed, edited, "kubectl-client-side-apply/Update", false},
 		"an edit that the files had": {changed, deployment(), "kubectl-set/Update", false},
 		"a conflict":                 {changed, edited, "kubectl-set/Update", false},
 		"scaled to zero":             {deployment(), deployment("replicas: 1", "replicas: 0"), "tazuna/Apply", true},
@@ -39,12 +40,16 @@ func TestOnlyTheEditsOfPeopleAreHandEdits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &subject{Object: &plan.Object{}, comparison: &comparison{
+				procedure: ownProcedure{},
 				policy:    ManifestPolicy(),
 				desired:   c.desired,
 				applied:   deployment(),
 				live:      c.live,
 				ownership: managed(t, map[string]string{c.owner: hostname}),
 			}}
+			if name == "kubectl apply, a takeover" {
+				s.comparison.basis = plan.BasisAnnotation
+			}
 			require.NoError(t, compareWithLive(t.Context(), s))
 			shown := decide(s.comparison).shown
 			require.Len(t, shown, 1)

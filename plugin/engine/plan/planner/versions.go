@@ -8,6 +8,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
@@ -147,6 +148,7 @@ func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object
 			return same, err
 		}
 	}
+	p.RuleList = ManifestRules()
 	s := newSubject(ctx, p, &planContext{}, in, want)
 	if s.Err != nil {
 		return true, nil // the plan reports the error
@@ -185,7 +187,7 @@ func diffPreviousVersion(ctx context.Context, s *subject, desired map[string]any
 	if known {
 		last = withName(last, s.Ref.Name)
 	}
-	s.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, s.schema, !kinds.IsBuiltIn(s.Ref.Group), s.planner.Policy.Excluded).Findings)
+	s.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, s.schema, !kinds.IsBuiltIn(s.Ref.Group), []fieldpath.Path{statusPath()}).Findings)
 	markLostEdits(s.Differences, findLostEdits(s, s.previous.entry, s.previous.live.Object))
 	s.Diff.Before, s.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, s.schema, false)
 	s.Predecessor = &plan.Object{Ref: s.previous.ref}

@@ -33,7 +33,7 @@ func runWithSchemaIfNeeded(ctx context.Context, s *subject, stages []step) error
 // mayNeedNoSchema reports whether the record has the desired content of a built-in object.
 func mayNeedNoSchema(s *subject) bool {
 	p := s.planner
-	needsAllFields := p.NeedsSchemas || p.Explain || p.WriteUnchanged
+	needsAllFields := !p.RuleList.procedure.canSkipSchema() || p.Explain || p.WriteUnchanged
 	isRecordedAsDesired := s.recorded && s.ContentHash != "" && s.entry.ContentHash == s.ContentHash
 	return isRecordedAsDesired && !needsAllFields && kinds.IsBuiltIn(s.Ref.Group) && len(s.entry.Admitted) == 0
 }

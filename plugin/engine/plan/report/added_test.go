@@ -22,10 +22,10 @@ func TestAddedItemOfASetIsHiddenInItsPath(t *testing.T) {
 		Diff:        plan.Diff{Before: live, After: fields.Remove(live, at)},
 		Differences: []plan.Difference{{At: at, Path: at.String(), Verdict: plan.VerdictRemove, Live: "hunter2", HasLive: true}},
 	}}}
-	r := New(p, mask.New(nil))
+	r := New(plan.NewReview(p), mask.New(nil))
 	text, err := json.Marshal(r)
 	require.NoError(t, err)
 	assert.NotContains(t, string(text), "hunter2")
 	assert.Equal(t, ".spec.tokens[1]", r.Added[0].Path)
-	assert.Equal(t, "hunter2", New(p, mask.Masker{Show: true}).Added[0].Value)
+	assert.Equal(t, "hunter2", New(plan.NewReview(p), mask.Masker{Show: true}).Added[0].Value)
 }

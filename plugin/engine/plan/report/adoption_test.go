@@ -14,10 +14,10 @@ func TestAdoptionIsSummedUpOnce(t *testing.T) {
 	untracked := func(manifest, name string, op plan.Op, managers ...string) *plan.Object {
 		return &plan.Object{Manifest: manifest, Ref: object.Ref{Kind: "A", Name: name}, Op: op, Ownership: plan.Ownership{Untracked: true, FormerManagers: managers}}
 	}
-	r := New(&plan.Plan{Objects: []*plan.Object{
+	r := New(plan.NewReview(&plan.Plan{Objects: []*plan.Object{
 		untracked("m", "a", plan.OpAdopt, "kapp"), untracked("m", "b", plan.OpUpdate, "helm", "kapp"), untracked("m", "c", plan.OpRefuse),
 		untracked("single", "d", plan.OpAdopt, "helm"),
-	}}, mask.New(nil))
+	}}), mask.New(nil))
 	assert.Equal(t, []string{"2 objects exist and are not tracked yet: manifest m will adopt them, and take over the fields owned by helm, kapp. " +
 		"Values will change in 1 of them: A b"}, r.Notes)
 	var notes []string

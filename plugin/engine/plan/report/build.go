@@ -21,14 +21,14 @@ import (
 
 // New returns the masked form of a plan. The mask rules of kapp's configuration are added for each
 // object that they match.
-func New(p *plan.Plan, masker mask.Masker) *Plan {
-	return newBuilder(p, masker).build(p)
+func New(p *plan.Review, masker mask.Masker) *Plan {
+	return newBuilder(p.Plan, masker).build(p)
 }
 
 // NewFull is like New, but compares the complete live object with the dry-run result, if there is
 // one.
-func NewFull(p *plan.Plan, masker mask.Masker) *Plan {
-	b := newBuilder(p, masker)
+func NewFull(p *plan.Review, masker mask.Masker) *Plan {
+	b := newBuilder(p.Plan, masker)
 	b.full = true
 	return b.build(p)
 }
@@ -60,7 +60,7 @@ func (b builder) maskerFor(o *plan.Object) mask.Masker {
 	return b.masker.WithRules(o.MaskRules(b.rules))
 }
 
-func (b builder) build(p *plan.Plan) *Plan {
+func (b builder) build(p *plan.Review) *Plan {
 	r := &Plan{
 		APIVersion: plan.APIVersion,
 		Kind:       Kind,
@@ -95,7 +95,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 		}
 	}
 	findings.Add(r.noteAdoptions(p.Objects)...)
-	b.describeNewObjects(r, p)
+	b.describeNewObjects(r, p.Plan)
 	r.Summary = summarise(r)
 	b.addFindings(r, findings)
 	r.SetFailOn(p.FailOn)

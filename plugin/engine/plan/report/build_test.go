@@ -29,7 +29,7 @@ func TestHide(t *testing.T) {
 		Ref: object.RefOf(before), Op: plan.OpUpdate, Live: before, Desired: object.Object{Body: after}, Diff: plan.Diff{Before: before, After: after},
 	}
 	p := &plan.Plan{Objects: []*plan.Object{o}}
-	r := New(p, mask.New(nil).With(mask.AsSecret("hunter-1", "hunter-2")))
+	r := New(plan.NewReview(p), mask.New(nil).With(mask.AsSecret("hunter-1", "hunter-2")))
 	data, err := json.Marshal(r)
 	require.NoError(t, err)
 	assert.NotContains(t, string(data), "hunter")
@@ -47,7 +47,7 @@ func TestSecretLabelOfADeletedObjectIsSelectedButNotShown(t *testing.T) {
 	ref := object.RefOf(live)
 	o := &plan.Object{Ref: ref, Op: plan.OpDelete, Live: live, Diff: plan.Diff{Before: live}}
 	o.Masking.Recorded = mask.HidePaths(ref, []object.Path{{"metadata", "labels", "key"}})
-	r := New(&plan.Plan{Objects: []*plan.Object{o}}, mask.New(nil))
+	r := New(plan.NewReview(&plan.Plan{Objects: []*plan.Object{o}}), mask.New(nil))
 	assert.Equal(t, map[string]string{"app": "shop"}, r.Objects[0].Labels)
 	assert.Empty(t, r.Select(Selection{Labels: labels.SelectorFromSet(labels.Set{"key": "other"})}).Objects)
 	assert.Len(t, r.Select(Selection{Labels: labels.SelectorFromSet(labels.Set{"key": "hunter-1"})}).Objects, 1)
@@ -74,8 +74,8 @@ func TestReplacedValuesOfAPredecessorAreHidden(t *testing.T) {
 	p := &plan.Plan{Objects: []*plan.Object{{
 		Ref: object.RefOf(desired), Op: plan.OpCreate, Desired: object.Object{Body: desired}, Diff: plan.Diff{After: desired}, Predecessor: old,
 	}}}
-	p.HideReplacedValues()
-	before := New(p, mask.New(nil)).Objects[0].Predecessor.Before
+	p = p.WithoutReplacedValues()
+	before := New(plan.NewReview(p), mask.New(nil)).Objects[0].Predecessor.Before
 	assert.Contains(t, before["data"], "setting")
 	assert.NotEqual(t, map[string]any{"setting": "hunter"}, before["data"])
 }

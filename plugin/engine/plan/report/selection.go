@@ -210,7 +210,7 @@ func SelectObjects(whole *plan.Plan, only Selection) *plan.Plan {
 	if only.Empty() {
 		return whole
 	}
-	isSelected, err := New(whole, whole.Masker).Matches(only)
+	isSelected, err := New(plan.NewReview(whole), whole.Masker).Matches(only)
 	if err != nil {
 		return whole
 	}

@@ -134,7 +134,7 @@ func TestChangedHooksInvalidateThePlan(t *testing.T) {
 	with := func(text string, key []byte) (*File, error) {
 		a := about()
 		a.Hooks = []Hook{{When: "pre-install", Object: load(t, text)[0]}}
-		return Make(p, Digester{Key: key, Masker: mask.New(nil)}, a)
+		return Make(plan.NewReview(p), Digester{Key: key, Masker: mask.New(nil)}, a)
 	}
 	one, err := with(settings, nil)
 	require.NoError(t, err)

@@ -55,7 +55,7 @@ func planned(t *testing.T, files, live []string) *plan.Plan {
 
 func made(t *testing.T, p *plan.Plan, key []byte) *File {
 	t.Helper()
-	f, err := Make(p, Digester{Key: key, Masker: mask.New(nil)}, about())
+	f, err := Make(plan.NewReview(p), Digester{Key: key, Masker: mask.New(nil)}, about())
 	require.NoError(t, err)
 	return f
 }

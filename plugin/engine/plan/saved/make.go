@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // About has the facts about a saved plan that aren't in the plan itself.
@@ -33,7 +34,8 @@ type Hook struct {
 
 // Make returns a saved plan. It returns ErrNoKey with the name of the object if there is no key for
 // secret values.
-func Make(p *plan.Plan, d Digester, about About) (*File, error) {
+func Make(review *plan.Review, d Digester, about About) (*File, error) {
+	p := review.Plan
 	masker := d.Masker
 	masker.Show = false
 	f := &File{
@@ -47,7 +49,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		Cluster:       NewCluster(p, about.ClusterUID),
 		Manifests:     []Manifest{},
 		Objects:       []Object{},
-		Report:        report.New(withoutDryRuns(p), masker),
+		Report:        report.New(review.WithPlan(withoutDryRuns(p)), masker),
 		Format:        currentFormat,
 		leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
@@ -80,13 +82,14 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 // the server respells and drops values, so two reports of the same plan would differ.
 func withoutDryRuns(p *plan.Plan) *plan.Plan {
 	out := *p
-	out.Objects = slices.Clone(p.Objects)
-	for i, o := range p.Objects {
-		if o.Diff.Requested != nil && o.Diff.Before == nil {
-			out.Objects[i] = new(*o)
-			out.Objects[i].Diff.After = o.Diff.Requested
+	out.Objects = slice.Map(p.Objects, func(o *plan.Object) *plan.Object {
+		if o.Diff.Requested == nil || o.Diff.Before != nil {
+			return o
 		}
-	}
+		sent := *o
+		sent.Diff.After = o.Diff.Requested
+		return &sent
+	})
 	return &out
 }
 

@@ -29,7 +29,7 @@ func TestNoSecretIsInTheFile(t *testing.T) {
 func TestShowSecretsDoesNotReachTheFile(t *testing.T) {
 	masker := mask.New(nil)
 	masker.Show = true
-	f, err := Make(planned(t, []string{login}, nil), Digester{Key: []byte("k"), Masker: masker}, about())
+	f, err := Make(plan.NewReview(planned(t, []string{login}, nil)), Digester{Key: []byte("k"), Masker: masker}, about())
 	require.NoError(t, err)
 	data, err := json.Marshal(f)
 	require.NoError(t, err)
@@ -45,7 +45,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 			annotations: {kubectl.kubernetes.io/last-applied-configuration: "{}"}}}`,
 		"an object that declares itself sensitive": "{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x, annotations: {werf.io/sensitive: \"true\"}}, data: {a: b}}",
 	} {
-		_, err := Make(planned(t, []string{settings, text}, nil), Digester{Masker: mask.New(nil)}, about())
+		_, err := Make(plan.NewReview(planned(t, []string{settings, text}, nil)), Digester{Masker: mask.New(nil)}, about())
 		require.ErrorIs(t, err, ErrNoKey, name)
 		assert.Contains(t, err.Error(), "x/s", name)
 	}
@@ -55,7 +55,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 
 // A key is also necessary if only the live object is secret, since the file has a digest of it.
 func TestWithoutAKeyLiveSecretsCannotBeSaved(t *testing.T) {
-	_, err := Make(planned(t, []string{settings}, []string{settings, login}), Digester{Masker: mask.New(nil)}, about())
+	_, err := Make(plan.NewReview(planned(t, []string{settings}, []string{settings, login})), Digester{Masker: mask.New(nil)}, about())
 	require.ErrorIs(t, err, ErrNoKey)
 }
 
@@ -86,7 +86,7 @@ func TestGeneratedValuesNeedAKeyOnlyIfTheirSampleIsSecret(t *testing.T) {
 		p.Objects[0].Desired.Generated = &object.Generated{
 			Paths: [][]any{{"data", "mode"}}, Sample: load(t, other)[0].Body, Inputs: text, IsSampleSecret: isSecret,
 		}
-		return Make(p, Digester{Masker: mask.New(nil)}, about())
+		return Make(plan.NewReview(p), Digester{Masker: mask.New(nil)}, about())
 	}
 	was, err := save(settings, false)
 	require.NoError(t, err)

@@ -82,7 +82,7 @@ func (s shop) Render(context.Context, string) (*render.Result, error) {
 
 func (s shop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
 	c := Comparison{
-		Plan:           &plan.Plan{Findings: plan.Findings{{Message: "version " + w.Version}, {Message: "a note with " + secret}}, OrderErr: errors.New("no order, because of other-secret")},
+		Plan:           plan.NewReview(&plan.Plan{Remarks: plan.Findings{{Message: "version " + w.Version}, {Message: "a note with " + secret}}, OrderErr: errors.New("no order, because of other-secret")}),
 		SecretSettings: []any{w.Settings, "other-secret"},
 	}
 	return c, s.renderErr
@@ -418,7 +418,7 @@ func (unmarkedShop) Diff(_ context.Context, _ string, w Wanted) (Comparison, err
 	container := map[string]any{"image": "r/webstore:1", "args": []any{w.Settings["adminPassword"], w.Settings["authMode"]}}
 	pod := object.Object{Body: map[string]any{"apiVersion": "v1", "kind": "Pod", "spec": map[string]any{"containers": []any{container}}}}
 	created := &plan.Object{Ref: pod.Ref(), Op: plan.OpCreate, Desired: pod, Diff: plan.Diff{After: pod.Body}}
-	return Comparison{Plan: &plan.Plan{Objects: []*plan.Object{created}}}, nil
+	return Comparison{Plan: plan.NewReview(&plan.Plan{Objects: []*plan.Object{created}})}, nil
 }
 
 func TestDiffMasksNewSettingsWithSecretNames(t *testing.T) {

@@ -43,7 +43,7 @@ func (m masking) withSecrets(secrets ...map[string]any) masking {
 
 // withNamedSecrets adds the values with secret names among settings that the application doesn't have yet.
 // The names and images in p stay visible. p may be nil.
-func (m masking) withNamedSecrets(application string, settings map[string]any, p *plan.Plan) masking {
+func (m masking) withNamedSecrets(application string, settings map[string]any, p *plan.Review) masking {
 	tracker := mask.NewTracker(application)
 	tracker.NoteValues(settings)
 	if p != nil {
@@ -118,7 +118,7 @@ func (m masking) maskInstance(i report.Instance) report.Instance {
 
 // report returns the masked report of a plan. With full, the report contains complete
 // objects.
-func (m masking) report(p *plan.Plan, full bool) (any, error) {
+func (m masking) report(p *plan.Review, full bool) (any, error) {
 	if p.OrderErr != nil {
 		p.Findings.Add(plan.Caution(plan.TypeOrder, "these changes can't be applied: %v", p.OrderErr))
 	}
@@ -134,7 +134,7 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 }
 
 // MaskPlan returns the report of an application's plan, with the masking of "packages diff".
-func MaskPlan(p *plan.Plan, hide Hide) (*planreport.Plan, error) {
+func MaskPlan(p *plan.Review, hide Hide) (*planreport.Plan, error) {
 	masked, err := newMask(hide.Masker.Show, hide).report(p, false)
 	if err != nil {
 		return nil, err
@@ -152,7 +152,7 @@ func MaskPlan(p *plan.Plan, hide Hide) (*planreport.Plan, error) {
 	return r, nil
 }
 
-func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
+func newReport(p *plan.Review, m mask.Masker, full bool) *planreport.Plan {
 	if full {
 		return planreport.NewFull(p, m)
 	}

@@ -64,7 +64,7 @@ type Wanted struct {
 
 // Comparison is the result of Diff.
 type Comparison struct {
-	Plan *plan.Plan
+	Plan *plan.Review
 	// SecretSettings are the values that the schemas mark in the wanted settings. The application
 	// doesn't have these settings, so a query must not add them to its masker.
 	SecretSettings []any

@@ -37,7 +37,7 @@ func (r *Runtime) newApplyReporter(a *app) *applyReporter {
 }
 
 // begin takes the plan of a revision.
-func (p *applyReporter) begin(ctx context.Context, revision int, planned *plan.Plan) {
+func (p *applyReporter) begin(ctx context.Context, revision int, planned *plan.Review) {
 	masker := p.runtime.newMasker(p.runtime.view(p.app))
 	shown, err := p.runtime.maskPlan(p.app, planned)
 	p.mu.Lock()
@@ -54,7 +54,7 @@ func (p *applyReporter) begin(ctx context.Context, revision int, planned *plan.P
 }
 
 // maskPlan returns nil except for a guest, since only its verdict shows values.
-func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
+func (r *Runtime) maskPlan(a *app, p *plan.Review) (*planreport.Plan, error) {
 	if !r.Guest {
 		return nil, nil
 	}
@@ -68,7 +68,7 @@ func (r *Runtime) maskPlan(a *app, p *plan.Plan) (*planreport.Plan, error) {
 		isKept = a.appliedVersion == "" && !a.isInstalledHere
 	})
 	if isKept { // its objects may have the secrets of an earlier process
-		p.HideReplacedValues()
+		p = p.WithPlan(p.WithoutReplacedValues())
 	}
 	shown, err := debug.MaskPlan(p, debug.Hide{Masker: masker})
 	if err != nil || !r.ShowsSecrets {

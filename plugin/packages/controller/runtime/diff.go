@@ -70,7 +70,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 }
 
 // addFindings adds the remarks about the templates, requirements and hooks of a preview.
-func (r *Runtime) addFindings(p *plan.Plan, name string, seen *instance.Preview, v view, w debug.Wanted) {
+func (r *Runtime) addFindings(p *plan.Review, name string, seen *instance.Preview, v view, w debug.Wanted) {
 	for _, warning := range seen.Result.Warnings {
 		p.Findings.Add(plan.NewInputFinding(warning))
 	}

@@ -25,7 +25,7 @@ type Bundles interface {
 // Releases applies and deletes objects. *release.Service implements it.
 type Releases interface {
 	Upgrade(ctx context.Context, r release.Request) (release.Outcome, error)
-	Preview(ctx context.Context, r release.Request) (*plan.Plan, error)
+	Preview(ctx context.Context, r release.Request) (*plan.Review, error)
 	Restore(ctx context.Context, namespace, instance string) (release.Restored, error)
 	Uninstall(ctx context.Context, namespace, instance string, waits func([]release.Waiting)) error
 	Suspend(ctx context.Context, namespace, instance string, waits func([]release.Waiting)) (kept []string, err error)

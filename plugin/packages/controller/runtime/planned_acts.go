@@ -27,7 +27,7 @@ type plannedWrite struct {
 
 // planActs describes the writes of a plan. It also returns the findings that depend on no write.
 // shown is the report of the plan. Without it, the acts only name objects and fields.
-func planActs(p *plan.Plan, shown *planreport.Plan, masker mask.Masker) (planned plannedActs, immediate []report.Act) {
+func planActs(p *plan.Review, shown *planreport.Plan, masker mask.Masker) (planned plannedActs, immediate []report.Act) {
 	planned.writes = map[object.Ref]plannedWrite{}
 	planned.isTaken = map[*plan.Finding]bool{}
 	for i, o := range p.Objects {

@@ -26,12 +26,12 @@ func TestActsTakeEffectWithTheirWrite(t *testing.T) {
 		return plan.Finding{IsEffect: true, Object: about, Message: about.String() + " " + text, Predicate: text, Sources: sources}
 	}
 	p := &plan.Plan{
-		Objects:  []*plan.Object{same, changed, removed},
-		Findings: plan.Findings{newEffect("alone", same), newEffect("by both", changed, removed), newEffect("by deletion", removed)},
+		Objects: []*plan.Object{same, changed, removed},
+		Remarks: plan.Findings{newEffect("alone", same), newEffect("by both", changed, removed), newEffect("by deletion", removed)},
 	}
-	shown, err := debug.MaskPlan(p, debug.Hide{})
+	shown, err := debug.MaskPlan(plan.NewReview(p), debug.Hide{})
 	require.NoError(t, err)
-	planned, immediate := planActs(p, shown, mask.Masker{})
+	planned, immediate := planActs(plan.NewReview(p), shown, mask.Masker{})
 	listTargets := func(acts []report.Act) (targets []string) {
 		for _, act := range acts {
 			targets = append(targets, act.Target)

@@ -90,8 +90,8 @@ func describeEvents(call hook.Pending) string {
 }
 
 // newStartReporter returns the function that shows the start of an apply.
-func (r *Runtime) newStartReporter(ctx context.Context, acts *applyReporter) func(int, time.Time, *plan.Plan) {
-	return func(revision int, deadline time.Time, p *plan.Plan) {
+func (r *Runtime) newStartReporter(ctx context.Context, acts *applyReporter) func(int, time.Time, *plan.Review) {
+	return func(revision int, deadline time.Time, p *plan.Review) {
 		queue.SetActivity(ctx, report.Activity{
 			What:  fmt.Sprintf("the apply of revision %d", revision),
 			Since: r.Clock.Now(),
