@@ -85,11 +85,17 @@ func ListReplacedKeys(live, desired map[string]any) []string {
 	})
 }
 
-// WithLiveKeys returns a copy of a desired Secret in which some keys have their live values.
-func WithLiveKeys(desired, live map[string]any, keys []string) map[string]any {
+// TakeBack returns a copy of a desired Secret with its live values in place of generated ones, and the keys of those.
+// selectGenerated only gets the keys whose values would be replaced. It isn't called without such a key.
+func TakeBack(desired, live map[string]any, selectGenerated func(keys []string) ([]string, error)) (map[string]any, []string, error) {
 	body := object.FoldStringData(desired)
+	keys := ListReplacedKeys(live, body)
+	if len(keys) == 0 {
+		return body, nil, nil
+	}
+	keys, err := selectGenerated(keys)
 	for _, key := range keys {
 		body = fields.Set(body, fields.Path([]string{"data", key}), fields.TextAt(live, "data", key))
 	}
-	return body
+	return body, keys, err
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -90,12 +89,15 @@ func (u *upgrade) takeBackSecrets(ctx context.Context) error {
 	}
 	kept := map[string]map[string]any{}
 	for _, secret := range live {
-		keys, err := u.findGeneratedKeys(ctx, secret, rendered[secret.GetName()])
+		desired := rendered[secret.GetName()]
+		body, keys, err := plan.TakeBack(desired, secret.Object, func(keys []string) ([]string, error) {
+			return u.selectGenerated(ctx, desired, u.selectPasswords(desired, keys))
+		})
 		if err != nil {
 			return err
 		}
 		if len(keys) > 0 {
-			kept[secret.GetName()] = plan.WithLiveKeys(rendered[secret.GetName()], secret.Object, keys)
+			kept[secret.GetName()] = body
 		}
 	}
 	if len(kept) == 0 {
@@ -106,9 +108,8 @@ func (u *upgrade) takeBackSecrets(ctx context.Context) error {
 	return err
 }
 
-// findGeneratedKeys returns the keys whose live values the templates replace by others in each rendering.
-func (u *upgrade) findGeneratedKeys(ctx context.Context, live *unstructured.Unstructured, desired map[string]any) ([]string, error) {
-	keys := u.listReplacedPasswords(live.Object, desired)
+// selectGenerated returns those of some keys of a rendered Secret that get other values in each rendering.
+func (u *upgrade) selectGenerated(ctx context.Context, desired map[string]any, keys []string) ([]string, error) {
 	if len(keys) == 0 {
 		return nil, nil
 	}
@@ -119,7 +120,7 @@ func (u *upgrade) findGeneratedKeys(ctx context.Context, live *unstructured.Unst
 		}
 		u.secondSecrets = indexSecrets(again.Objects, again.Hooks)
 	}
-	differing := plan.ListReplacedKeys(desired, u.secondSecrets[live.GetName()])
+	differing := plan.ListReplacedKeys(desired, u.secondSecrets[object.RefOf(desired).Name])
 	return slices.DeleteFunc(keys, func(key string) bool { return !slices.Contains(differing, key) }), nil
 }
 

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
@@ -36,7 +35,7 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (dec
 			continue
 		}
 		desired := object.FoldStringData(o.Desired.Body)
-		replaced := u.listReplacedPasswords(o.Live, desired)
+		replaced := u.selectPasswords(desired, plan.ListReplacedKeys(o.Live, desired))
 		if len(replaced) == 0 {
 			continue
 		}
@@ -51,7 +50,7 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (dec
 		keys := slice.Filter(replaced, func(key string) bool { return u.isFromHook(fields.TextAt(desired, "data", key)) })
 		if len(keys) == 0 {
 			author = "a template"
-			keys, err = u.findGeneratedKeys(ctx, &unstructured.Unstructured{Object: o.Live}, desired)
+			keys, err = u.selectGenerated(ctx, desired, replaced)
 			if err != nil {
 				return nil, err
 			}
@@ -65,9 +64,9 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (dec
 	return decided, nil
 }
 
-// listReplacedPasswords leaves out the certificates, and the private keys that are renewed with theirs.
-func (u *upgrade) listReplacedPasswords(live, desired map[string]any) []string {
-	return slices.DeleteFunc(plan.ListReplacedKeys(live, desired), func(key string) bool {
+// selectPasswords leaves out the certificates, and the private keys that are renewed with theirs.
+func (u *upgrade) selectPasswords(desired map[string]any, keys []string) []string {
+	return slices.DeleteFunc(keys, func(key string) bool {
 		var certificates object.Certificates
 		for _, secret := range indexSecrets(u.Objects, u.Hooks) {
 			certificates.Add(secret)

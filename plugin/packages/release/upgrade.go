@@ -78,7 +78,7 @@ type upgrade struct {
 	keeper *claimKeeper
 	// abandoned are the objects that the templates no longer have, and that are protected from deletion.
 	abandoned []listedObject
-	// secondSecrets has the Secrets of a second rendering. It is nil until findGeneratedKeys needs them.
+	// secondSecrets has the Secrets of a second rendering. It is nil until selectGenerated needs them.
 	secondSecrets map[string]map[string]any
 	// isPreview means that nothing is applied.
 	isPreview bool

@@ -34,9 +34,6 @@ type SecretWrite struct {
 	Live, Desired map[string]any
 	// TakesRules is set if a rebase rule can keep a live value. NeedsFileForRules is set if the command reads no rules.
 	TakesRules, NeedsFileForRules bool
-	// keep gives keys their live values, instead of a warning. It may be nil. whyKept completes "because".
-	keep    func(keys []string)
-	whyKept string
 }
 
 // Check finds the live values that the write replaces by generated ones. For the program helmfile it returns the
@@ -52,26 +49,15 @@ func (w SecretWrite) Check(
 	replaced := slice.Filter(fields.SortedKeys(live), func(key string) bool {
 		return live[key] != "" && desired[key] != "" && desired[key] != live[key]
 	})
-	values := sets.New[string]()
-	for _, key := range replaced {
-		values.Insert(desired[key])
-	}
 	for _, g := range generators {
-		generated, err := g.FindGenerated(ctx, values)
-		keys := slice.Filter(replaced, func(key string) bool { return generated.Has(desired[key]) })
+		keys, err := w.selectGenerated(ctx, g, replaced, &findings)
 		switch {
-		case err != nil && g.IsOfProgram:
-			return "", nil, fmt.Errorf("render release %s again, to check %s for generated values: %w", g.Release, w.Ref, err)
 		case err != nil:
-			findings.Add(w.describeUnchecked(err))
+			return "", nil, err
 		case len(keys) == 0:
-		case g.IsOfProgram && w.whyKept != whyTakenBack && object.IsSecret(w.Desired):
+		case g.IsOfProgram && object.IsSecret(w.Desired):
 			return fmt.Sprintf("release %s generates a new value for %s on every run, and lookup can't find the live one with the program helmfile: "+
 				"use the type helm for this release, or set the value in its values", g.Release, wording.List(keys, maxNamedKeys)), nil, nil
-		case w.keep != nil:
-			w.keep(keys)
-			findings.Add(plan.Note(plan.TypeSecret, "%s keeps its live values of %s, because %s. Helm would generate new ones",
-				w.Ref.Brief(), wording.List(keys, maxNamedKeys), w.whyKept).In(w.Manifest).About(w.Ref))
 		default:
 			findings.Add(w.describeGenerated(g.Release, keys))
 		}
@@ -79,11 +65,33 @@ func (w SecretWrite) Check(
 	return "", findings, nil
 }
 
-// keepingIn returns the write that gives the live values to the object that it came from.
-func (w SecretWrite) keepingIn(o *object.Object, why string) SecretWrite {
-	w.whyKept = why
-	w.keep = func(keys []string) { o.Body = plan.WithLiveKeys(o.Body, w.Live, keys) }
-	return w
+// selectGenerated returns the keys whose desired values a release generates. If a chart can't tell, it adds a finding.
+func (w SecretWrite) selectGenerated(ctx context.Context, g builder.SecretGenerator, keys []string, findings *plan.Findings) ([]string, error) {
+	desired := builder.ListSecretValues(w.Desired)
+	generated, err := g.FindGenerated(ctx, sets.New(slice.Map(keys, func(key string) string { return desired[key] })...))
+	if err != nil && g.IsOfProgram {
+		return nil, fmt.Errorf("render release %s again, to check %s for generated values: %w", g.Release, w.Ref, err)
+	}
+	if err != nil {
+		findings.Add(w.describeUnchecked(err))
+	}
+	return slice.Filter(keys, func(key string) bool { return generated.Has(desired[key]) }), nil
+}
+
+// takeBack gives the Secret that the write came from its live values in place of generated ones. why completes "because".
+func (w SecretWrite) takeBack(ctx context.Context, o *object.Object, generators []builder.SecretGenerator, why string) (findings plan.Findings, _ error) {
+	for _, g := range generators {
+		body, keys, err := plan.TakeBack(o.Body, w.Live, func(keys []string) ([]string, error) { return w.selectGenerated(ctx, g, keys, &findings) })
+		if err != nil {
+			return nil, err
+		}
+		if len(keys) > 0 {
+			o.Body = body
+			findings.Add(plan.Note(plan.TypeSecret, "%s keeps its live values of %s, because %s. Helm would generate new ones",
+				w.Ref.Brief(), wording.List(keys, maxNamedKeys), why).In(w.Manifest).About(w.Ref))
+		}
+	}
+	return findings, nil
 }
 
 func (w SecretWrite) describeGenerated(release string, keys []string) plan.Finding {
@@ -176,12 +184,14 @@ func (s Set) checkGeneratedHook(
 		return "", plan.Findings{unknown}, nil
 	}
 	write.Live = live
-	switch {
-	case !object.IsSecret(write.Desired):
-	case plan.IsKeptFor(live, write.Manifest):
-		write = write.keepingIn(&hook.Object, whyTakenBack)
-	case helm.HasKeepMark(write.Desired):
-		write = write.keepingIn(&hook.Object, "it is a hook with a keep mark")
+	why := "it is a hook with a keep mark"
+	isKept := helm.HasKeepMark(write.Desired) && !generators[0].IsOfProgram
+	if plan.IsKeptFor(live, write.Manifest) {
+		why, isKept = whyTakenBack, true
 	}
-	return write.Check(ctx, generators)
+	if !isKept || !object.IsSecret(write.Desired) {
+		return write.Check(ctx, generators)
+	}
+	findings, err := write.takeBack(ctx, &hook.Object, generators, why)
+	return "", findings, err
 }

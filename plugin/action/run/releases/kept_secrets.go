@@ -33,7 +33,7 @@ func (s Set) TakeBackSecrets(ctx context.Context) error {
 				continue
 			}
 			write := SecretWrite{Manifest: result.Manifest, Ref: o.Ref(), Live: live[i], Desired: object.FoldStringData(o.Body)}
-			_, findings, err := write.keepingIn(o, whyTakenBack).Check(ctx, result.SecretGenerators)
+			findings, err := write.takeBack(ctx, o, result.SecretGenerators, whyTakenBack)
 			if err != nil {
 				return err
 			}

@@ -11,11 +11,11 @@ type (
 	objectDecision = decision[*subject]
 )
 
-// A Rule reads the whole plan. decisions.go has the parts of its Decision.
-type (
-	Rule     = func(context.Context, *Draft) (Decision, error)
-	Decision = decision[*Draft]
-)
+// A Rule reads the whole plan.
+type Rule = func(context.Context, *Draft) (Decision, error)
+
+// Decision is the result of a Rule. decisions.go has its parts.
+type Decision = decision[*Draft]
 
 // follow asks the rules of one phase in their order. Each sees the decisions of the earlier ones. An error ends the
 // whole plan, so a rule refuses an object that has a problem.

@@ -80,11 +80,13 @@ func TestRulesThatReadAPlan(t *testing.T) {
 		"an unhindered deletion": {NoteBlockedDeletions, []*plan.Object{newObject("a", plan.OpUpdate, ""), deletion}, plan.OpUpdate, 0},
 		"stages in order": {
 			inOrder(order.Stage{Manifest: "a"}, order.Stage{Manifest: "b", After: []string{"a"}}),
-			[]*plan.Object{newObject("a", plan.OpCreate, ""), newObject("b", plan.OpCreate, "")}, plan.OpCreate, 0,
+			[]*plan.Object{newObject("a", plan.OpCreate, ""), newObject("b", plan.OpCreate, "")},
+			plan.OpCreate, 0,
 		},
 		"stages in a cycle": {
 			inOrder(order.Stage{Manifest: "a", After: []string{"b"}}, order.Stage{Manifest: "b", After: []string{"a"}}),
-			[]*plan.Object{newObject("a", plan.OpCreate, ""), newObject("b", plan.OpCreate, "")}, plan.OpCreate, 1,
+			[]*plan.Object{newObject("a", plan.OpCreate, ""), newObject("b", plan.OpCreate, "")},
+			plan.OpCreate, 1,
 		},
 	} {
 		p, err := Planner{Cluster: reader}.Finish(t.Context(), plan.Plan{Objects: c.objects}, Inputs{RuleList: RuleList{Finish: []Rule{c.rule}}})

@@ -1,0 +1,85 @@
+package run
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+func finish(t *testing.T, start plan.Plan, rule planner.Rule) (*plan.Plan, error) {
+	t.Helper()
+	return planner.Planner{}.Finish(t.Context(), start, planner.Inputs{RuleList: planner.RuleList{Finish: []planner.Rule{rule}}})
+}
+
+func TestRulesThatRepairARecord(t *testing.T) {
+	newRecord := func(manifest, environment string, old *state.OldCopy) *state.Record {
+		rec := state.RecordOf(manifest, nil)
+		rec.Qualifier, rec.OldCopy, rec.Exists = environment, old, true
+		return rec
+	}
+	conn := &connection{lookup: &records.Lookup{Store: &state.Store{IsPreview: func(string) bool { return false }}}, loaded: &input.Loaded{Selected: map[string]bool{"web": true}}}
+	removing := func(m removedManifest, err error) planner.Rule {
+		files := &builtFiles{conn: conn, hasSearched: true, searchErr: err}
+		if m.record != nil {
+			files.removed = append(files.removed, m)
+		}
+		return (&releaseInputs{files: files}).announceRemovedManifests
+	}
+	old := newRecord("old", "", nil)
+	first := &state.Record{Manifest: "web", Qualifier: "prod", Siblings: []state.Address{{Manifest: "web"}}}
+	for name, c := range map[string]struct {
+		rule    planner.Rule
+		record  *state.Record
+		repair  string
+		remarks int
+	}{
+		"a killed rename":       {announceKilledRenames, newRecord("web", "", &state.OldCopy{Manifest: "old"}), "renamed from old", 0},
+		"a killed migration":    {announceKilledRenames, newRecord("web", "", &state.OldCopy{Manifest: "web"}), "", 0},
+		"an environment":        {conn.announceStrays, newRecord("web", "prod", nil), "", 0},
+		"a stray record":        {conn.announceStrays, first, "", 1},
+		"a renamed manifest":    {removing(removedManifest{record: old, objects: 1, inherited: 1, heir: "web"}, nil), nil, "renamed from old", 0},
+		"an unselected heir":    {removing(removedManifest{record: old, objects: 1, inherited: 1, heir: "api"}, nil), nil, "", 0},
+		"an unreadable project": {removing(removedManifest{}, errors.New("forbidden")), nil, "", 1},
+	} {
+		p, err := finish(t, plan.Plan{Manifests: []plan.Manifest{{Name: "web", Record: c.record}}}, c.rule)
+		require.NoError(t, err, name)
+		assert.Equal(t, c.repair, p.Manifests[0].Repair.Reason, name)
+		assert.Len(t, p.Remarks, c.remarks, name)
+	}
+}
+
+func TestRulesThatAskForOtherInputs(t *testing.T) {
+	set := object.Ref{Group: "apps", Kind: "StatefulSet", Namespace: "shop", Name: "db"}
+	claim := state.Key{Manifest: "db", Version: "v1", Kind: "PersistentVolumeClaim", Namespace: "shop", Name: "data"}
+	newInputs := func() []planner.Input {
+		return []planner.Input{{Former: []planner.Former{{Entry: state.Entry{Key: claim}}}, Dropped: sets.New(claim.Ref())}}
+	}
+	for op, isKept := range map[plan.Op]bool{plan.OpDelete: false, plan.OpRefuse: true} {
+		inputs := newInputs()
+		_, err := finish(t, plan.Plan{Objects: []*plan.Object{{Ref: set, Op: op}}}, claimOwners{claim.Ref(): set}.dropKeptClaims(inputs))
+		assert.Equal(t, isKept, errors.Is(err, errOtherInputs), op)
+		assert.Equal(t, isKept, len(inputs[0].Former) == 0, op)
+	}
+	for stays, leftover := range map[bool][]plan.Leftover{false: nil, true: {plan.NewLeftover("db", claim)}} {
+		in := &releaseInputs{Inputs: planner.Inputs{Manifests: newInputs()}, staying: sets.New[object.Ref]()}
+		_, err := finish(t, plan.Plan{Leftover: leftover}, in.checkDroppedObjects)
+		assert.Equal(t, stays, errors.Is(err, errOtherInputs))
+		assert.Equal(t, stays, in.staying.Has(claim.Ref()))
+	}
+}
+
+func TestMarkDestroyed(t *testing.T) {
+	p, err := finish(t, plan.Plan{Leftover: []plan.Leftover{{Name: "data"}}}, markDestroyed)
+	require.NoError(t, err)
+	assert.Equal(t, []plan.Leftover{{Name: "data", Destroy: true}}, p.Leftover)
+}

@@ -1,0 +1,86 @@
+package release
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+)
+
+// decideOperation returns the operation that a rule leaves for an object, or "" if it takes the object out.
+func decideOperation(t *testing.T, o *plan.Object, rule planner.Rule) plan.Op {
+	t.Helper()
+	inputs := planner.Inputs{RuleList: planner.RuleList{Finish: []planner.Rule{rule}}}
+	p, err := planner.Planner{}.Finish(t.Context(), plan.Plan{Objects: []*plan.Object{o}}, inputs)
+	require.NoError(t, err)
+	if len(p.Objects) == 0 {
+		return ""
+	}
+	return o.Op
+}
+
+func TestNelmAnnotationsChangeOperations(t *testing.T) {
+	const recreates = nelm.DeletePolicyAnnotation + ": before-creation"
+	id := identity{namespace: "shop", name: "web"}
+	for name, c := range map[string]struct {
+		annotations, owner string
+		op, want           plan.Op
+	}{
+		"no annotation":         {"", "web", plan.OpUpdate, plan.OpUpdate},
+		"skip-create":           {nelm.ResourcePolicyAnnotation + ": skip-create", "", plan.OpCreate, ""},
+		"before-creation":       {recreates, "web", plan.OpNone, plan.OpReplace},
+		"another release":       {recreates, "api", plan.OpRefuse, plan.OpRefuse},
+		"skip-recreate":         {nelm.ResourcePolicyAnnotation + ": skip-recreate", "web", plan.OpReplace, plan.OpNone},
+		"both policies at odds": {recreates + ", " + nelm.ResourcePolicyAnnotation + ": skip-recreate", "web", plan.OpUpdate, plan.OpNone},
+	} {
+		desired := fixture.Objects(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, annotations: {"+c.annotations+"}}}")[0]
+		rules, err := nelm.Read(desired)
+		require.NoError(t, err, name)
+		o := &plan.Object{Ref: desired.Ref(), Op: c.op}
+		if c.owner != "" {
+			live := desired.DeepCopy().Unstructured()
+			live.SetAnnotations(identity{namespace: "shop", name: c.owner}.marks())
+			o.Live = live.Object
+		}
+		assert.Equal(t, c.want, decideOperation(t, o, nelmAnnotations{id, map[object.Ref]nelm.Rules{o.Ref: rules}}.decide), name)
+	}
+}
+
+// oneClaim answers each read with its claim.
+type oneClaim struct {
+	Cluster
+	claim object.Object
+}
+
+func (c oneClaim) Get(context.Context, cluster.Mapping, string, string) (*unstructured.Unstructured, error) {
+	return c.claim.Unstructured(), nil
+}
+
+func TestKeepClaims(t *testing.T) {
+	const bound = "spec: {volumeName: disk}, status: {phase: Bound}"
+	for name, c := range map[string]struct {
+		annotations, rest string
+		isFinal, stays    bool
+	}{
+		"a bound PVC":                      {"", bound, false, true},
+		"an unbound PVC":                   {"", "status: {phase: Pending}", false, false},
+		"a deleted application":            {"", bound, true, false},
+		"a deleted application, keep mark": {"helm.sh/resource-policy: keep", bound, true, true},
+	} {
+		claim := fixture.Objects(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, annotations: {"+c.annotations+"}}, "+c.rest+"}")[0]
+		k := &claimKeeper{Service: &Service{Cluster: oneClaim{claim: claim}}, isFinal: c.isFinal, kept: sets.New[string](), dropped: sets.New[string]()}
+		op := decideOperation(t, &plan.Object{Ref: claim.Ref(), Op: plan.OpDelete, Live: claim.Body}, k.keepClaims(&stage{}))
+		assert.Equal(t, c.stays, op == "", name)
+		assert.Equal(t, c.stays, k.kept.Has("data"), name)
+	}
+}
