@@ -17,11 +17,11 @@ import (
 
 // listPasswordHidings finds the records with plain passwords. It also takes each that the run has written, so that
 // later runs needn't search it again. A run that has written nothing stays without a write otherwise.
-func (a *amender) listPasswordHidings(ctx context.Context) (all []amendment) {
+func (a *amender) listPasswordHidings(ctx context.Context) (all []journal.Amendment) {
 	set := a.compared.set
 	for _, m := range a.compared.Plan.Manifests {
-		if a.run.exposed.Has(m.Name) { // m.Record is from before the move
-			all = append(all, amendment{typ: hidePasswords, manifest: m})
+		if a.run.Exposed.Has(m.Name) { // m.Record is from before the move
+			all = append(all, journal.Amendment{Type: journal.HidePasswords, Manifest: m})
 			continue
 		}
 		if m.Record == nil || !m.Record.MayHavePlainPasswords() || !m.Record.BodiesKnown || !set.conn.loaded.Selected[m.Name] {
@@ -32,8 +32,8 @@ func (a *amender) listPasswordHidings(ctx context.Context) (all []amendment) {
 			continue
 		}
 		hasher := past.NewPasswordHasher()
-		if a.run.written.Has(m.Name) || len(past.FindExposures(hasher)) > 0 || m.Record.HasPlainHooks(hasher) {
-			all = append(all, amendment{typ: hidePasswords, manifest: m})
+		if a.run.Written.Has(m.Name) || len(past.FindExposures(hasher)) > 0 || m.Record.HasPlainHooks(hasher) {
+			all = append(all, journal.Amendment{Type: journal.HidePasswords, Manifest: m})
 		}
 	}
 	return all

@@ -103,16 +103,6 @@ func (set *manifestSet) hideSecrets(context.Context, *planner.Draft) (planner.De
 	return planner.Decision{planner.Hide(set.liveSecrets)}, nil
 }
 
-// announceKilledRenames plans to finish the renames that an earlier run has begun.
-func announceKilledRenames(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
-	for _, m := range d.Plan.Manifests {
-		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
-			decided = append(decided, planner.Repair(m.Name, "renamed from "+m.Record.OldCopy.Manifest))
-		}
-	}
-	return decided, nil
-}
-
 // executorPlanner is the apply.Planner of a run.
 type executorPlanner struct {
 	planner.Result

@@ -116,14 +116,6 @@ func planDeletions(ctx context.Context, set *manifestSet, policy planner.Policy,
 	}
 }
 
-// markDestroyed tells the left-over objects that no file has dropped them.
-func markDestroyed(_ context.Context, d *planner.Draft) (planner.Decision, error) {
-	return planner.Decision{planner.SetLeftover(slice.Map(d.Plan.Leftover, func(l plan.Leftover) plan.Leftover {
-		l.Destroy = true
-		return l
-	}))}, nil
-}
-
 // propose makes a plan the current one. The run also deletes a record whose objects are all missing.
 func (d *Destroy) propose(compared *objectPlan) {
 	const question = "Destroy these objects"

@@ -31,7 +31,7 @@
 //	              the caller shows Run.Plan, and asks Run.Question
 //	writer        locks the records, and writes the objects                     writer.go, locks.go
 //	transaction   gives the facts of the run to the journal                     transaction.go, intent.go
-//	amendment     a fact for a record that the run hasn't written               amendments.go
+//	amender       stores facts in records that the run hasn't written           amendments.go
 //
 // # Packages below
 //

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records/edit"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
@@ -80,7 +81,7 @@ func (l locks) findChange(manifests []plan.Manifest) (changed *records.ChangedEr
 	for _, m := range manifests {
 		now := l[m.Name].Record()
 		if now.HasChangedSince(m.Record) && (changed == nil || changed.IsExpected) {
-			changed = &records.ChangedError{Manifest: m.Name, IsExpected: isExpectedChange(m.Record, now)}
+			changed = &records.ChangedError{Manifest: m.Name, IsExpected: journal.IsExpectedChange(m.Record, now)}
 		}
 	}
 	return changed
@@ -147,14 +148,6 @@ func checkStillNew(ctx context.Context, store *state.Store, manifests []plan.Man
 		}
 		return nil
 	})
-}
-
-// isExpectedChange reports whether a record only has a new revision because of another environment, or
-// because this run has finished its move.
-func isExpectedChange(planned, now *state.Record) bool {
-	return planned.OldCopy != nil ||
-		(len(now.Neighbours()) > 0 &&
-			now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision)
 }
 
 // hasShownChanges reports whether a second plan only has changes that the user has seen.

@@ -31,7 +31,7 @@ func (in *releaseInputs) listRules() planner.RuleList {
 	l.Finish = []planner.Rule{
 		in.checkDroppedObjects, // ends the plan if an object of Helm's release stays
 		f.conn.announceStrays,
-		announceKilledRenames,
+		planner.AnnounceKilledRenames,
 		in.announceRemovedManifests,
 		charts.CheckGeneratedHooks,
 		f.confinePreviewHooks,
@@ -62,7 +62,7 @@ func (p *restorePlan) listRules(restorer restorePlanner, set *manifestSet) plann
 	l.Finish = append([]planner.Rule{
 		planner.NoteBlockedDeletions,
 		set.conn.announceStrays,
-		announceKilledRenames,
+		planner.AnnounceKilledRenames,
 		r.MarkJobs,
 	}, restorer.finish...)
 	return l
@@ -80,9 +80,9 @@ func (h deletionHooks) listRules(set *manifestSet, owners claimOwners) planner.R
 	l := planner.ManifestRules().WithHandovers(newHandovers())
 	l.Finish = []planner.Rule{
 		owners.dropKeptClaims(set.manifests), // ends the plan if a StatefulSet stays, whose PVCs it would delete
-		markDestroyed,
+		planner.MarkDestroyed,
 		set.conn.announceStrays,
-		announceKilledRenames,
+		planner.AnnounceKilledRenames,
 		set.planHookDeletions(listHooked),
 		planner.CheckStages(func(*plan.Plan) []order.Stage { return toOrder(arrangeStages(set.conn.loaded, stageOptions{})) }),
 		set.hideSecrets,
@@ -93,7 +93,7 @@ func (h deletionHooks) listRules(set *manifestSet, owners claimOwners) planner.R
 // listAdoptionRules returns the list of state adopt.
 func listAdoptionRules(set *manifestSet, takeovers []releases.Takeover) planner.RuleList {
 	l := planner.AdoptionRules().WithHandovers(newHandovers())
-	l.Finish = []planner.Rule{set.conn.announceStrays, announceKilledRenames, releases.AnnounceTakeovers(takeovers), set.hideSecrets}
+	l.Finish = []planner.Rule{set.conn.announceStrays, planner.AnnounceKilledRenames, releases.AnnounceTakeovers(takeovers), set.hideSecrets}
 	return l
 }
 

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -22,12 +21,12 @@ func finish(t *testing.T, start plan.Plan, rule planner.Rule) (*plan.Plan, error
 }
 
 func TestRulesThatRepairARecord(t *testing.T) {
-	newRecord := func(manifest, environment string, old *state.OldCopy) *state.Record {
+	newRecord := func(manifest string, old *state.OldCopy) *state.Record {
 		rec := state.RecordOf(manifest, nil)
-		rec.Qualifier, rec.OldCopy, rec.Exists = environment, old, true
+		rec.OldCopy, rec.Exists = old, true
 		return rec
 	}
-	conn := &connection{lookup: &records.Lookup{Store: &state.Store{IsPreview: func(string) bool { return false }}}, loaded: &input.Loaded{Selected: map[string]bool{"web": true}}}
+	conn := &connection{loaded: &input.Loaded{Selected: map[string]bool{"web": true}}}
 	removing := func(m removedManifest, err error) planner.Rule {
 		files := &builtFiles{conn: conn, hasSearched: true, searchErr: err}
 		if m.record != nil {
@@ -35,18 +34,15 @@ func TestRulesThatRepairARecord(t *testing.T) {
 		}
 		return (&releaseInputs{files: files}).announceRemovedManifests
 	}
-	old := newRecord("old", "", nil)
-	first := &state.Record{Manifest: "web", Qualifier: "prod", Siblings: []state.Address{{Manifest: "web"}}}
+	old := newRecord("old", nil)
 	for name, c := range map[string]struct {
 		rule    planner.Rule
 		record  *state.Record
 		repair  string
 		remarks int
 	}{
-		"a killed rename":       {announceKilledRenames, newRecord("web", "", &state.OldCopy{Manifest: "old"}), "renamed from old", 0},
-		"a killed migration":    {announceKilledRenames, newRecord("web", "", &state.OldCopy{Manifest: "web"}), "", 0},
-		"an environment":        {conn.announceStrays, newRecord("web", "prod", nil), "", 0},
-		"a stray record":        {conn.announceStrays, first, "", 1},
+		"a killed rename":       {planner.AnnounceKilledRenames, newRecord("web", &state.OldCopy{Manifest: "old"}), "renamed from old", 0},
+		"a killed migration":    {planner.AnnounceKilledRenames, newRecord("web", &state.OldCopy{Manifest: "web"}), "", 0},
 		"a renamed manifest":    {removing(removedManifest{record: old, objects: 1, inherited: 1, heir: "web"}, nil), nil, "renamed from old", 0},
 		"an unselected heir":    {removing(removedManifest{record: old, objects: 1, inherited: 1, heir: "api"}, nil), nil, "", 0},
 		"an unreadable project": {removing(removedManifest{}, errors.New("forbidden")), nil, "", 1},
@@ -79,7 +75,7 @@ func TestRulesThatAskForOtherInputs(t *testing.T) {
 }
 
 func TestMarkDestroyed(t *testing.T) {
-	p, err := finish(t, plan.Plan{Leftover: []plan.Leftover{{Name: "data"}}}, markDestroyed)
+	p, err := finish(t, plan.Plan{Leftover: []plan.Leftover{{Name: "data"}}}, planner.MarkDestroyed)
 	require.NoError(t, err)
 	assert.Equal(t, []plan.Leftover{{Name: "data", Destroy: true}}, p.Leftover)
 }

@@ -9,6 +9,7 @@
 //	               the run writes its objects
 //	MarkEnd        takes the outcome; an undo after it isn't in the revision journal.go
 //	Finish         saves the results, and drops needless secret values       journal.go, secrets.go
+//	FinishedRun    lists the facts for records that the run hasn't written    amendments.go
 //
 // # Invariants
 //

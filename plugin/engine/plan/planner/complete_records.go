@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -163,4 +165,22 @@ func warnAboutMistypedManifests(d *Draft) {
 			s.Manifest, s.claim.Manifest)
 		d.Plan.Remarks.Add(plan.Caution(plan.TypeTarget, "%s", text).In(s.Manifest))
 	}
+}
+
+// AnnounceKilledRenames plans to finish the renames that an earlier run has begun.
+func AnnounceKilledRenames(_ context.Context, d *Draft) (decided Decision, _ error) {
+	for _, m := range d.Plan.Manifests {
+		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
+			decided = append(decided, Repair(m.Name, "renamed from "+m.Record.OldCopy.Manifest))
+		}
+	}
+	return decided, nil
+}
+
+// MarkDestroyed tells the left-over objects that no file has dropped them.
+func MarkDestroyed(_ context.Context, d *Draft) (Decision, error) {
+	return Decision{SetLeftover(slice.Map(d.Plan.Leftover, func(l plan.Leftover) plan.Leftover {
+		l.Destroy = true
+		return l
+	}))}, nil
 }

@@ -1,4 +1,4 @@
-package run
+package journal
 
 import (
 	"testing"
@@ -27,25 +27,25 @@ func newJobEntry(uid, hash string, end readiness.JobEnd) state.Entry {
 }
 
 // newFinishedRun has waited for the one unchanged Job of the manifest shop.
-func newFinishedRun(last state.Run) finishedRun {
+func newFinishedRun(last state.Run) FinishedRun {
 	rec := state.RecordOf("shop", []state.Entry{newJobEntry("first", "a", readiness.JobUnseen)})
 	rec.LastRun = last
 	p := &plan.Plan{Manifests: []plan.Manifest{{Name: "shop", Record: rec}}, Objects: []*plan.Object{newUnchangedJob()}}
-	return finishedRun{plan: p, hasWaited: true}
+	return FinishedRun{Plan: p, HasWaited: true}
 }
 
-func omitJob(r *finishedRun) {
-	r.plan.Omitted = r.plan.Objects
-	r.plan.Objects = nil
+func omitJob(r *FinishedRun) {
+	r.Plan.Omitted = r.Plan.Objects
+	r.Plan.Objects = nil
 }
 
 func TestGoodRevisionFollowsAnOpenRun(t *testing.T) {
 	failed := state.Run{Result: state.ResultFailed, HasFailedChanges: true}
-	await := func(r *finishedRun) { r.plan.Objects[0].Past.Awaited = true }
+	await := func(r *FinishedRun) { r.Plan.Objects[0].Past.Awaited = true }
 	for name, c := range map[string]struct {
 		last     state.Run
 		isKilled bool
-		change   func(*finishedRun)
+		change   func(*FinishedRun)
 		want     string
 	}{
 		"after a success":               {last: state.Run{Result: state.ResultDone}},
@@ -55,16 +55,16 @@ func TestGoodRevisionFollowsAnOpenRun(t *testing.T) {
 		"a killed run":                  {last: state.Run{Result: state.ResultRunning}, isKilled: true, want: "announced"},
 		"an active run":                 {last: state.Run{Result: state.ResultRunning, HasFailedChanges: true}},
 		"a success that kept a failure": {last: state.Run{Result: state.ResultDone, HasFailedChanges: true}, want: "silent"},
-		"without waiting":               {last: failed, change: func(r *finishedRun) { r.hasWaited = false }},
-		"the run has written it":        {last: failed, change: func(r *finishedRun) { r.written = sets.New("shop") }},
+		"without waiting":               {last: failed, change: func(r *FinishedRun) { r.HasWaited = false }},
+		"the run has written it":        {last: failed, change: func(r *FinishedRun) { r.Written = sets.New("shop") }},
 		"no object is selected":         {last: failed, change: omitJob},
-		"an awaited object is omitted": {last: failed, change: func(r *finishedRun) {
-			r.plan.Omitted = []*plan.Object{newUnchangedJob()}
-			r.plan.Omitted[0].Past.Awaited = true
+		"an awaited object is omitted": {last: failed, change: func(r *FinishedRun) {
+			r.Plan.Omitted = []*plan.Object{newUnchangedJob()}
+			r.Plan.Omitted[0].Past.Awaited = true
 		}},
-		"no run saw the end of a Job": {last: failed, want: "silent", change: func(r *finishedRun) {
-			r.plan.Objects[0].Past.Finished = true
-			r.plan.Objects[0].Past.JobEnd = readiness.JobUnseen
+		"no run saw the end of a Job": {last: failed, want: "silent", change: func(r *FinishedRun) {
+			r.Plan.Objects[0].Past.Finished = true
+			r.Plan.Objects[0].Past.JobEnd = readiness.JobUnseen
 		}},
 	} {
 		r := newFinishedRun(c.last)
@@ -76,8 +76,8 @@ func TestGoodRevisionFollowsAnOpenRun(t *testing.T) {
 			killed.Insert("shop")
 		}
 		got := ""
-		for _, a := range r.listConfirmations(killed) {
-			got += map[bool]string{true: "announced", false: "silent"}[a.isAnnounced]
+		for _, a := range r.ListConfirmations(killed) {
+			got += map[bool]string{true: "announced", false: "silent"}[a.IsAnnounced]
 		}
 		assert.Equal(t, c.want, got, name)
 	}
@@ -85,39 +85,39 @@ func TestGoodRevisionFollowsAnOpenRun(t *testing.T) {
 
 func TestOverrideIsOnlyDroppedWithoutAChange(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(*finishedRun)
+		change func(*FinishedRun)
 		want   int
 	}{
-		"unchanged":              {func(*finishedRun) {}, 1},
-		"an object differs":      {func(r *finishedRun) { r.plan.Objects[0].Op = plan.OpUpdate }, 0},
-		"a hook differs":         {func(r *finishedRun) { r.plan.Hooks = []*plan.Object{{Manifest: "shop", Op: plan.OpUpdate}} }, 0},
-		"an omitted one differs": {func(r *finishedRun) { r.plan.Omitted = []*plan.Object{{Manifest: "shop", Op: plan.OpUpdate}} }, 0},
-		"the run has written it": {func(r *finishedRun) { r.written = sets.New("shop") }, 0},
-		"another run is active":  {func(r *finishedRun) { r.plan.Manifests[0].Record.LastRun.Result = state.ResultRunning }, 0},
-		"no record":              {func(r *finishedRun) { r.plan.Manifests[0].Record.Exists = false }, 0},
+		"unchanged":              {func(*FinishedRun) {}, 1},
+		"an object differs":      {func(r *FinishedRun) { r.Plan.Objects[0].Op = plan.OpUpdate }, 0},
+		"a hook differs":         {func(r *FinishedRun) { r.Plan.Hooks = []*plan.Object{{Manifest: "shop", Op: plan.OpUpdate}} }, 0},
+		"an omitted one differs": {func(r *FinishedRun) { r.Plan.Omitted = []*plan.Object{{Manifest: "shop", Op: plan.OpUpdate}} }, 0},
+		"the run has written it": {func(r *FinishedRun) { r.Written = sets.New("shop") }, 0},
+		"another run is active":  {func(r *FinishedRun) { r.Plan.Manifests[0].Record.LastRun.Result = state.ResultRunning }, 0},
+		"no record":              {func(r *FinishedRun) { r.Plan.Manifests[0].Record.Exists = false }, 0},
 	} {
 		r := newFinishedRun(state.Run{Result: state.ResultDone})
 		c.change(&r)
-		assert.Len(t, r.listOverrideDrops(sets.New("shop")), c.want, name)
-		assert.Empty(t, r.listOverrideDrops(sets.New("other")), name)
+		assert.Len(t, r.ListOverrideDrops(sets.New("shop")), c.want, name)
+		assert.Empty(t, r.ListOverrideDrops(sets.New("other")), name)
 	}
 }
 
 func TestNewEndOfAJobIsStored(t *testing.T) {
-	await := func(r *finishedRun) {
-		r.outcome.Objects = []apply.ObjectResult{{Ref: r.plan.Objects[0].Ref, JobEnd: readiness.JobFailed}}
+	await := func(r *FinishedRun) {
+		r.Outcome.Objects = []apply.ObjectResult{{Ref: r.Plan.Objects[0].Ref, JobEnd: readiness.JobFailed}}
 	}
-	remove := func(r *finishedRun) {
-		r.plan.Objects[0].Past.Finished = true
-		r.plan.Objects[0].Past.JobEnd = readiness.JobUnseen
+	remove := func(r *FinishedRun) {
+		r.Plan.Objects[0].Past.Finished = true
+		r.Plan.Objects[0].Past.JobEnd = readiness.JobUnseen
 	}
-	accept := func(r *finishedRun) { r.plan.Objects[0].Past.Awaited = true }
-	write := func(r *finishedRun) { r.written = sets.New("shop") }
-	complete := func(r *finishedRun) {
-		r.plan.Objects[0].Live = newUnchangedJob().Desired.Body
-		r.plan.Objects[0].Live["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Complete", "status": "True"}}}
+	accept := func(r *FinishedRun) { r.Plan.Objects[0].Past.Awaited = true }
+	write := func(r *FinishedRun) { r.Written = sets.New("shop") }
+	complete := func(r *FinishedRun) {
+		r.Plan.Objects[0].Live = newUnchangedJob().Desired.Body
+		r.Plan.Objects[0].Live["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Complete", "status": "True"}}}
 	}
-	type changes []func(*finishedRun)
+	type changes []func(*FinishedRun)
 	for name, c := range map[string]struct {
 		changes changes
 		want    []readiness.JobEnd
@@ -136,7 +136,7 @@ func TestNewEndOfAJobIsStored(t *testing.T) {
 			change(&r)
 		}
 		var got []readiness.JobEnd
-		for _, a := range r.listJobEnds() {
+		for _, a := range r.ListJobEnds() {
 			got = append(got, a.jobs[0].JobEnd)
 		}
 		assert.Equal(t, c.want, got, name)
@@ -144,7 +144,7 @@ func TestNewEndOfAJobIsStored(t *testing.T) {
 }
 
 func TestEndOfAJobOnlyCountsForTheSameJob(t *testing.T) {
-	a := amendment{typ: endJobs, jobs: []state.Entry{newJobEntry("first", "a", readiness.JobFailed)}}
+	a := Amendment{Type: EndJobs, jobs: []state.Entry{newJobEntry("first", "a", readiness.JobFailed)}}
 	for name, c := range map[string]struct {
 		now  state.Entry
 		want []state.Entry
@@ -154,6 +154,6 @@ func TestEndOfAJobOnlyCountsForTheSameJob(t *testing.T) {
 		"it was run again":    {newJobEntry("second", "a", readiness.JobUnseen), nil},
 		"its content changed": {newJobEntry("", "b", readiness.JobUnseen), nil},
 	} {
-		assert.Equal(t, c.want, a.listEndedEntries(state.RecordOf("shop", []state.Entry{c.now})), name)
+		assert.Equal(t, c.want, a.ListEndedEntries(state.RecordOf("shop", []state.Entry{c.now})), name)
 	}
 }
