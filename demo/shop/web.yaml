@@ -17,6 +17,8 @@ spec:
           image: registry.example.com/shop/web:1.4.2
           ports:
             - containerPort: 8080
+          readinessProbe:
+            httpGet: {path: /, port: 8080}
           envFrom:
             - configMapRef: {name: settings}
             - secretRef: {name: login}

@@ -168,7 +168,7 @@ jobs:
       - *login
       - run: |
           # shellcheck disable=SC2086 # each flag is a word
-          exec kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --fail-fast --lock-timeout 10m --yes $EXTRA_FLAGS
+          exec kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --lock-timeout 10m --yes $EXTRA_FLAGS
 
   plan:
     needs: staging # that job has checked EXTRA_FLAGS
@@ -212,7 +212,7 @@ jobs:
       - *login
       - &deploy
         run: |
-          exec kubectl-tazuna apply --plan plan.json --atomic --fail-fast --lock-timeout 10m --yes
+          exec kubectl-tazuna apply --plan plan.json --atomic --lock-timeout 10m --yes
         env:
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
 

@@ -58,7 +58,7 @@ plan:
           exit 1
         fi
       done
-    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes $EXTRA_FLAGS
+    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --lock-timeout 10m --yes $EXTRA_FLAGS
     - 'echo "Extra flags: ${EXTRA_FLAGS:-none}"'
     - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always $EXTRA_FLAGS
   artifacts:
@@ -73,7 +73,7 @@ apply:
   environment: prod
   resource_group: prod
   script:
-    - kubectl-tazuna apply --plan plan.json --atomic --fail-fast --lock-timeout 10m --yes
+    - kubectl-tazuna apply --plan plan.json --atomic --lock-timeout 10m --yes
 
 drift:
   stage: plan

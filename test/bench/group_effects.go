@@ -29,7 +29,7 @@ spec:
     metadata: {labels: {app: app-%[1]d, version: "%[2]d"}}
     spec:
       containers:
-      - {name: web, image: "registry.example/web:%[2]d", envFrom: [{configMapRef: {name: app-%[1]d}}, {secretRef: {name: login}}]}
+      - {name: web, image: "registry.example/web:%[2]d", readinessProbe: {tcpSocket: {port: 80}}, envFrom: [{configMapRef: {name: app-%[1]d}}, {secretRef: {name: login}}]}
 `
 
 // effects measures the requests for effects, when every running application changes.

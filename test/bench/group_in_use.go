@@ -45,7 +45,7 @@ spec:
     metadata: {labels: {app: shop}}
     spec:
       containers:
-      - {name: shop, image: "registry.example/shop:1", envFrom: [{configMapRef: {name: shop}}, {secretRef: {name: shop}}]}
+      - {name: shop, image: "registry.example/shop:1", readinessProbe: {tcpSocket: {port: 80}}, envFrom: [{configMapRef: {name: shop}}, {secretRef: {name: shop}}]}
 `
 
 // preparedNamespace has the argument name.

@@ -24,7 +24,7 @@ spec:
   template:
     metadata: {labels: {app: talk}}
     spec:
-      containers: [{name: talk, image: "registry.example/talk:1", envFrom: [{secretRef: {name: talk}}]}]
+      containers: [{name: talk, image: "registry.example/talk:1", readinessProbe: {tcpSocket: {port: 80}}, envFrom: [{secretRef: {name: talk}}]}]
 `
 
 // inspection measures the commands that read many logs or many records. It has its own control plane, since the records

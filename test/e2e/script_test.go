@@ -114,6 +114,7 @@ func (s site) setUp(env *testscript.Env) error {
 	env.Setenv("BIN", s.bin)
 	env.Setenv("GOGC", os.Getenv("GOGC"))
 	env.Setenv(fixture.SampleVariable, os.Getenv(fixture.SampleVariable))
+	env.Setenv("TAZUNA_TEST_LIMITS", os.Getenv("TAZUNA_TEST_LIMITS"))
 	env.Setenv("ID", id)
 	env.Setenv("NS", id)
 	if err := run.prepareAgain(env); err != nil {

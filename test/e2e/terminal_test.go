@@ -61,7 +61,7 @@ func terminal(ts *testscript.TestScript, _ bool, args []string) {
 	defer cancel()
 	cmd := newTerminalCommand(ctx, args[1])
 	cmd.Dir, cmd.Env = ts.MkAbs("."), []string{"TERM=xterm"}
-	for _, name := range []string{"PATH", "HOME", "KUBECONFIG", "ID", "NS"} {
+	for _, name := range []string{"PATH", "HOME", "KUBECONFIG", "ID", "NS", "TAZUNA_TEST_LIMITS"} {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
 	}
 	tty, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 30, Cols: 100})

@@ -76,7 +76,7 @@ func (run *script) silently(ts *testscript.TestScript, program string, args ...s
 	command := exec.Command(filepath.Join(run.bin, program), args...)
 	command.Dir = ts.MkAbs(".")
 	command.Env = os.Environ()
-	for _, key := range []string{"HOME", "KUBECONFIG", "PATH", "TMPDIR", "TAZUNA_TEST_USER_AGENT"} {
+	for _, key := range []string{"HOME", "KUBECONFIG", "PATH", "TMPDIR", "TAZUNA_TEST_LIMITS", "TAZUNA_TEST_USER_AGENT"} {
 		command.Env = append(command.Env, key+"="+ts.Getenv(key))
 	}
 	var out, errs strings.Builder

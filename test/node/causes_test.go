@@ -138,8 +138,9 @@ func TestEvictedPodDoesNotHideTheNextCause(t *testing.T) {
 func TestOldPodBlocksAStatefulSet(t *testing.T) {
 	s := newScenario(t)
 	s.apply(1, newWorkload("StatefulSet", "web", runs("exit 1", neverReady)), failFast)
-	assert.Contains(t, s.apply(1, newWorkload("StatefulSet", "web", runs(forever)), "--timeout=15s"), "delete Pod web-0")
+	s.apply(0, newWorkload("StatefulSet", "web", runs(forever)), "--wait=false")
+	s.waitFor("^2$", "get", "statefulset/web", "-o", "jsonpath={.status.observedGeneration}")
+	assert.Contains(t, s.readStatus("StatefulSet"), "delete Pod web-0")
 	s.record("StatefulSet", "stuck-statefulset")
-	s.kubectl("delete", "pod", "web-0", "--wait=false")
-	s.apply(0, newWorkload("StatefulSet", "web", runs(forever)))
+	assert.Contains(t, s.apply(0, newWorkload("StatefulSet", "web", runs(forever+" # corrected"))), "deleted Pod web-0")
 }

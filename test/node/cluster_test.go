@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -97,9 +98,14 @@ func (s *scenario) withImages(objects string) string {
 }
 
 func (s *scenario) listApplyArguments(objects string, flags ...string) []string {
+	return slices.Concat(s.listPlainArguments(objects), []string{"--timeout=4m"}, flags)
+}
+
+// listPlainArguments sets no time limit.
+func (s *scenario) listPlainArguments(objects string) []string {
 	file := filepath.Join(s.TempDir(), "objects.yaml")
 	require.NoError(s, os.WriteFile(file, []byte(s.withImages(objects)), 0o600))
-	return append([]string{"apply", "-f", file, "-n", s.namespace, "--manifest", s.namespace, "--yes", "--summary", "--timeout=4m"}, flags...)
+	return []string{"apply", "-f", file, "-n", s.namespace, "--manifest", s.namespace, "--yes", "--summary"}
 }
 
 func (s *scenario) apply(wantCode int, objects string, flags ...string) string {

@@ -54,11 +54,16 @@ func TestFailFastWaitsForAMigration(t *testing.T) {
 	assert.Equal(t, "1", s.kubectl("get", "job/migrate", "-o", "jsonpath={.status.succeeded}"))
 }
 
-// The kubelet treats every failed pull alike. So the test uploads the image late, instead of stopping the registry.
 func TestFailFastWaitsForARegistry(t *testing.T) {
 	s := newScenario(t)
+	s.pushLate(40*time.Second, func(objects string) { s.apply(0, objects, "--atomic", failFast) })
+}
+
+// pushLate applies a Deployment whose image arrives later. The kubelet treats every failed pull alike, so that stands for
+// a stopped registry too.
+func (s *scenario) pushLate(delay time.Duration, apply func(objects string)) {
 	registry, err := url.Parse(s.variable("TAZUNA_NODE_REGISTRY"))
-	require.NoError(t, err)
+	require.NoError(s, err)
 	login := auth.Credential{Username: registry.User.Username()}
 	login.Password, _ = registry.User.Password()
 	pod := runs(forever)
@@ -72,10 +77,10 @@ func TestFailFastWaitsForARegistry(t *testing.T) {
 	pod = strings.Replace(pod, "IMAGE", strconv.Quote(repository+"/late@"+digest)+", imagePullPolicy: Always", 1)
 
 	var release sync.WaitGroup
-	release.Go(func() { s.apply(0, newWorkload("Deployment", "web", pod), "--atomic", failFast) })
+	release.Go(func() { apply(newWorkload("Deployment", "web", pod)) })
 	defer release.Wait()
 	s.waitFor("ImagePull", "get", "pods")
-	time.Sleep(40 * time.Second)
+	time.Sleep(delay)
 	s.copyBusyBox(repository+"/late", login, registry.Scheme == "http")
 }
 

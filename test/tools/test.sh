@@ -15,6 +15,9 @@ oldest=1.29 newest=1.38 chosen=${KUBERNETES:-any}
 # Fewer garbage collections save a fifth of the CPU time of the compiler, the servers and the scripts.
 export GOGC="${GOGC:-400}"
 
+# Most workloads of the tests have no readiness probe, and each run would watch them for ten seconds.
+export TAZUNA_TEST_LIMITS=watch=0s
+
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-test.XXXXXX")
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 130' HUP INT TERM

@@ -2,15 +2,10 @@ package run
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
 )
 
 // writeFiles writes the objects of files, with the hooks of their charts and their tests in between.
@@ -20,10 +15,11 @@ func writeFiles(ctx context.Context, w *writer, tx *transaction, p *ReleasePlan,
 		hooks: chartHooks{writer: w, tx: tx, results: p.files.results},
 		tests: tests,
 		options: stageOptions{
-			hooked:     p.files.releases().ToHook(p.Plan),
-			results:    p.files.results,
-			noWait:     w.options.Apply.NoWait,
-			skipsTests: tests.skips,
+			hooked:           p.files.releases().ToHook(p.Plan),
+			results:          p.files.results,
+			noWait:           w.options.Apply.NoWait,
+			demandsReadiness: w.options.DemandsReadiness,
+			skipsTests:       tests.skips,
 		},
 	}
 	s, err := g.newSchedule(p.compared.conn.loaded)
@@ -45,7 +41,9 @@ type applyGates struct {
 func (g applyGates) newSchedule(l *input.Loaded) (schedule, error) {
 	stages := arrangeStages(l, g.options)
 	gates := map[string]apply.Gate{}
+	postHooks := map[string]apply.PostHooks{}
 	for _, s := range stages {
+		s.addPostHooks(postHooks)
 		if err := g.addStage(gates, s); err != nil {
 			return schedule{}, err
 		}
@@ -55,10 +53,10 @@ func (g applyGates) newSchedule(l *input.Loaded) (schedule, error) {
 		return schedule{}, err
 	}
 	return schedule{
-		stages:     toOrder(stages),
-		gates:      gates,
-		testGates:  testGates,
-		waitAdvice: g.adviseOnWaits(l.SelectedManifests()),
+		stages:    toOrder(stages),
+		gates:     gates,
+		testGates: testGates,
+		postHooks: postHooks,
 	}, nil
 }
 
@@ -88,22 +86,4 @@ func (g applyGates) addStage(gates map[string]apply.Gate, s stage) error {
 		}
 	}
 	return nil
-}
-
-// adviseOnWaits returns the advice for each installation whose Pods may wait for its post-install hooks.
-func (g applyGates) adviseOnWaits(manifests []config.Manifest) map[string]string {
-	advice := map[string]string{}
-	for _, m := range manifests {
-		_, after := releases.HooksAround(m.Name, g.options.hooked)
-		i := slices.IndexFunc(after, func(h releases.EventHooks) bool { return h.Event == helm.PostInstall })
-		if i < 0 || !g.options.waitsFor(m) {
-			continue
-		}
-		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. "+
-			"If its Pods need these hooks, use --wait=false", after[i].Release)
-		if m.Wait {
-			advice[m.Name] += ", and remove wait from the manifest"
-		}
-	}
-	return advice
 }

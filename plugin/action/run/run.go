@@ -31,6 +31,8 @@ type Options struct {
 	Agreed bool
 	// ShowSecrets leaves secret values unmasked in events and errors.
 	ShowSecrets bool
+	// DemandsReadiness keeps the post hooks of an installation behind the readiness of its objects, as --wait does in Helm.
+	DemandsReadiness bool
 	// FollowsHookLogs passes the logs of hooks to the Observer while they run.
 	FollowsHookLogs bool
 	// StreamsEvents says that a program reads the events. They then have the log of a failed hook in any case.

@@ -8,7 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -16,8 +18,8 @@ import (
 
 // placeHooks adds the hooks of a release, if it belongs to the manifest. They run before and after all objects of the
 // manifest, unless the needs of a helmfile put them in between: pre hooks wait for the needed releases, and dependent
-// releases wait for post hooks. waits says whether post hooks wait until their objects are ready.
-func (s *stage) placeHooks(r releases.Hooked, needs releaseNeeds, waits bool) {
+// releases wait for post hooks.
+func (s *stage) placeHooks(r releases.Hooked, needs releaseNeeds) {
 	before, after := releases.HooksAround(s.Manifest, []releases.Hooked{r})
 	own := []builder.Release{r.Release}
 	needed := needs.listNeeded(r.Release)
@@ -31,15 +33,41 @@ func (s *stage) placeHooks(r releases.Hooked, needs releaseNeeds, waits bool) {
 	}
 	for _, hooks := range after {
 		switch {
-		case len(dependents) > 0 && waits:
+		case s.waits && (len(dependents) > 0 || (len(s.tests) > 0 && s.startsEarly(hooks))): // tests never start early
 			s.addStep(r, hooks, needs.newStep(slices.Concat(needed, own), nil, dependents))
 		case len(dependents) > 0:
 			s.addStep(r, hooks, needs.newStep(needed, own, dependents))
-		case waits:
+		case s.waits:
 			s.addHooks(order.GateBehind(s.Manifest), hooks)
 		default: // as in Helm, since the Pods may need these hooks
 			s.addHooks(order.GateWritten(s.Manifest), hooks)
 		}
+	}
+}
+
+// startsEarly is false for an upgrade, since a broken release mustn't trigger a migration.
+func (s *stage) startsEarly(hooks releases.EventHooks) bool {
+	return s.mayStartEarly && hooks.Event == helm.PostInstall
+}
+
+// addPostHooks describes the gates of a stage whose hooks wait until objects are ready.
+func (s *stage) addPostHooks(all map[string]apply.PostHooks) {
+	for gate, hooks := range s.hooks {
+		first := hooks[0]
+		if !s.waits || (first.Event != helm.PostInstall && first.Event != helm.PostUpgrade) {
+			continue
+		}
+		isEarly := len(slice.Reject(hooks, s.startsEarly)) == 0
+		advice := fmt.Sprintf("the %s hooks of release %s wait until its objects are ready: %s. ", first.Event, first.Release, first.Describe())
+		switch {
+		case isEarly:
+			advice += "They also start if its Pods run, and stay unready for two minutes. To start them at once, use --wait=false"
+		case s.isWaitDeclared:
+			advice += "If its Pods need these hooks, use --wait=false, and remove wait from the manifest"
+		default:
+			advice += "If its Pods need these hooks, use --wait=false"
+		}
+		all[gate] = apply.PostHooks{Advice: advice, StartsEarly: isEarly}
 	}
 }
 

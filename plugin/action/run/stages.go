@@ -18,6 +18,9 @@ type stage struct {
 	hooks map[string][]releases.EventHooks
 	// tests run after the hooks at order.GateBehind.
 	tests []config.Test
+	// waits is set if post hooks wait until their objects are ready. With mayStartEarly, those of an installation
+	// also start if the Pods stay unready. isWaitDeclared is set if the manifest asks for the wait.
+	waits, mayStartEarly, isWaitDeclared bool
 }
 
 // stageOptions chooses the work around the objects. The zero value has only the tests of the manifests.
@@ -28,9 +31,9 @@ type stageOptions struct {
 	// noWait lets post hooks start before their objects are ready. It can't cause a cycle, so a plan leaves it out.
 	noWait     bool
 	skipsTests bool
+	// demandsReadiness is that of Options.
+	demandsReadiness bool
 }
-
-func (o stageOptions) waitsFor(m config.Manifest) bool { return !o.noWait || m.Wait }
 
 // arrangeStages orders the selected manifests of a tazuna.yaml, and places their hooks and tests. check, the plan and
 // the apply all call it, so they find the same cycles.
@@ -39,6 +42,9 @@ func arrangeStages(l *input.Loaded, o stageOptions) []stage {
 	var stages []stage
 	for _, m := range l.SelectedManifests() {
 		s := stage{hooks: map[string][]releases.EventHooks{}}
+		s.waits = !o.noWait || m.Wait
+		s.mayStartEarly = !o.demandsReadiness && !m.Wait
+		s.isWaitDeclared = m.Wait
 		s.Manifest = m.Name
 		s.After = dependencies[m.Name]
 		s.Why = explainOrder(m)
@@ -47,7 +53,7 @@ func arrangeStages(l *input.Loaded, o stageOptions) []stage {
 		}
 		needs := newReleaseNeeds(m.Name, o.results)
 		for _, r := range o.hooked {
-			s.placeHooks(r, needs, o.waitsFor(m))
+			s.placeHooks(r, needs)
 		}
 		s.Before = len(s.hooks[order.GateBefore(m.Name)]) > 0
 		// A failed step skips GateWritten, which fails the manifest.

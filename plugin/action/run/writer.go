@@ -49,8 +49,8 @@ type schedule struct {
 	// gates has the hooks and tests by name. testGates names the tests that follow all manifests.
 	gates     map[string]apply.Gate
 	testGates []string
-	// waitAdvice, inquiries and besideSave are those of apply.Executor.
-	waitAdvice map[string]string
+	// postHooks, inquiries and besideSave are those of apply.Executor.
+	postHooks  map[string]apply.PostHooks
 	inquiries  <-chan func(work string)
 	besideSave func()
 }
@@ -76,7 +76,7 @@ func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (
 	executor := w.newExecutor(tx, compared)
 	executor.Announces = true
 	executor.Gates = s.gates
-	executor.WaitAdvice = s.waitAdvice
+	executor.PostHooks = s.postHooks
 	executor.Inquiries = s.inquiries
 	executor.BesideWriteAhead = tx.journal.StoreIntents
 	executor.BesideSave = s.besideSave

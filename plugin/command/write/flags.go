@@ -43,7 +43,7 @@ func (o *Options) AddUpdateFlags(cmd *cobra.Command) {
 	cli.AddDryRunFlag(cmd, &o.DryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.Wait, "wait", true, "Wait for applied objects to be ready", flags.Waiting, flags.KeptInUndo)
 	f.BoolVar(&o.failFast, "fail-fast", false,
-		"End the run when Pods keep crashing, or lack their image, Secret or ConfigMap",
+		"End the run sooner when Pods keep crashing, or lack their image, Secret or ConfigMap. This may fail a release that is only late",
 		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
 	f.BoolVar(&o.Run.Apply.Replan, "replan", false, "If an object changes after the diff, compare it again and apply it, without asking again",
 		flags.Changes, flags.KeptInUndo)
@@ -55,6 +55,7 @@ func (o *Options) AddUpdateFlags(cmd *cobra.Command) {
 // AddFlags adds the flags that the writing commands share.
 func (o *Options) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
+	o.flags = cmd.Flags()
 	r := &o.Run
 	cli.AddYesFlag(cmd, &r.Agreed)
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute,

@@ -31,6 +31,8 @@ type Options struct {
 	failFast bool
 	DryRun   string
 	maxPrune string
+	// flags is nil for commands without the shared flags.
+	flags *pflag.FlagSet
 	// logs is nil for commands without that flag.
 	logs *pflag.Flag
 	// undoFlags is nil for commands that restore no objects.

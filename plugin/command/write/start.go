@@ -16,6 +16,9 @@ import (
 // missing in the stream on stdout.
 func (o *Options) Start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (run.Run, error)) error {
 	o.chooseLogs(env)
+	if err := o.chooseLimits(env); err != nil {
+		return err
+	}
 	defer cli.DelayGC()()
 	r, err := plan(env.Loader())
 	if err != nil {

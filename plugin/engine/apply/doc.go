@@ -41,7 +41,7 @@
 //   - A create never overwrites fields of other managers. An update does so only if the plan
 //     requires it.
 //   - An object that fails or is refused stops only the objects that depend on it by a hard edge.
-//     With [wait.FailIfStuck], an object whose new Pods keep failing stops the run, unless other work is underway.
+//     An object whose new Pods keep failing fails early, unless other work is underway. With [wait.FailIfStuck], it stops the run.
 //   - Before the first deletion and before its end, the run lets the waiter confirm everything that it has
 //     set in motion (confirm.go). So an object may wait or fail after it was ready.
 //   - A workload that a reloader restarts is awaited like a written one, also outside the plan (reloads.go).

@@ -62,8 +62,8 @@ type Executor struct {
 	Holders Holders
 	// FindUsers returns the reason to keep an object just before its deletion, or nil. It may be nil.
 	FindUsers func(ctx context.Context, o *plan.Object) *prune.Kept
-	// WaitAdvice has a warning for each manifest. It is sent once, if an object of the manifest isn't ready in a minute.
-	WaitAdvice map[string]string
+	// PostHooks describes the gates whose hooks wait for objects, by their names.
+	PostHooks map[string]PostHooks
 	// Masker hides secret values in texts. If it is nil, the run uses that of its plan.
 	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.

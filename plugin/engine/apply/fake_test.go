@@ -552,7 +552,7 @@ type harness struct {
 func newHarness(t testing.TB) *harness {
 	h := &harness{t: t, cluster: newFakeCluster(), session: newFakeSession()}
 	h.exec = &Executor{
-		Client: h.cluster, Sessions: map[string]Session{"m": h.session}, Policy: DefaultPolicy(false),
+		Client: h.cluster, Sessions: map[string]Session{"m": h.session}, Policy: withoutLimits(DefaultPolicy(false)),
 		Events: func(e Event) { h.events = append(h.events, e) },
 	}
 	return h

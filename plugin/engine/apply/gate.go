@@ -17,6 +17,24 @@ import (
 // the gate works on, so that the run shows its progress. A gate works on one object at a time.
 type Gate func(ctx context.Context, report func(Event)) error
 
+// PostHooks are hooks that wait until objects are ready, although these objects may wait for the hooks.
+type PostHooks struct {
+	// Advice is a warning if such an object isn't ready in a minute, and a part of its failure.
+	Advice string
+	// StartsEarly also lets the hooks start if the objects are wait.Stalled.
+	StartsEarly bool
+}
+
+// listHookAdvice returns the advice of the hooks that still wait for an object.
+func (n *node) listHookAdvice() (all []string) {
+	for _, d := range n.dependants {
+		if text := d.node.postHooks.Advice; text != "" && !d.isResolved && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
 // GateError is a gate that failed. The objects after it were skipped.
 type GateError struct {
 	Name string
@@ -34,6 +52,7 @@ func (r *run) attachGates() {
 	for _, n := range r.nodes {
 		if n.planned == nil && r.exec.Gates[n.group] != nil {
 			n.gate = r.exec.Gates[n.group]
+			n.postHooks = r.exec.PostHooks[n.group]
 			r.gates++
 		}
 	}

@@ -62,7 +62,7 @@ func newTestbed(t *testing.T) *testbed {
 	w := &testbed{
 		t: t, client: client, ns: namespace,
 		store:  &state.Store{Client: client, Identity: state.Identity{User: "alice", Host: "laptop", PID: os.Getpid()}, Wait: time.Minute},
-		policy: DefaultPolicy(true), planned: planner.ManifestPolicy(),
+		policy: withoutLimits(DefaultPolicy(true)), planned: planner.ManifestPolicy(),
 	}
 	w.manifest = w.ns
 	w.policy.ObjectTimeout = 2 * time.Minute

@@ -48,8 +48,9 @@ type node struct {
 	planned *plan.Object // nil for groups; replaced if the object is planned again
 	group   string
 	// gate is nil unless a group has hooks or tests.
-	gate     Gate
-	position int // in the graph's sequence, counted from 1
+	gate      Gate
+	postHooks PostHooks
+	position  int // in the graph's sequence, counted from 1
 	// isOutside is set for a workload that isn't in the plan. It only has a result if it fails.
 	isOutside bool
 	// reload is set for a workload whose settings the run may change, and hasNewSettings after the first such write.
@@ -198,6 +199,8 @@ func (d dependant) isMetBy(progress wait.Progress) bool {
 	switch progress {
 	case wait.Halfway:
 		return d.edge.Need <= order.NeedHalfway
+	case wait.Stalled:
+		return d.edge.Need <= order.NeedReady && d.node.postHooks.StartsEarly
 	case wait.LeadEnded:
 		return d.edge.Need <= order.NeedReady && d.node.gate != nil
 	case wait.Unblocked:

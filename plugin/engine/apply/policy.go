@@ -54,6 +54,8 @@ type Policy struct {
 	OmitsLogTail bool
 	// Stuck is the reaction if the new Pods of an object keep failing.
 	Stuck wait.StuckPolicy
+	// Limits are for new Pods. Limits.Fault must be 0 if the user has set a time limit.
+	Limits wait.Limits
 }
 
 // DefaultPolicy is the policy for manifests, see docs/reference/deleting.md. pruneProtected allows the
@@ -66,6 +68,7 @@ func DefaultPolicy(pruneProtected bool) Policy {
 		CollectLogs:     true,
 		AwaitsOperators: true,
 		Stuck:           wait.WarnIfStuck,
+		Limits:          wait.DefaultLimits(),
 	}
 }
 

@@ -15,7 +15,7 @@ type reporter struct {
 
 	warnings  []string
 	lastEvent time.Time // time of the last event that isn't routine
-	// advised has the manifests and objects that an advice was sent about.
+	// advised has the advice about hooks that was sent, and the objects that one was sent about.
 	advised map[string]bool
 }
 
@@ -124,11 +124,13 @@ func outcomeEventType(n *node) EventType {
 	}
 }
 
-func (r *reporter) adviseOnManifest(manifest string) {
-	text := r.exec.WaitAdvice[manifest]
-	if text != "" && !r.advised[manifest] {
-		r.advised[manifest] = true
-		r.send(Event{Type: EventWarning, Manifest: manifest, Reason: text})
+// adviseOnHooks names the hooks that still wait for an object.
+func (r *reporter) adviseOnHooks(n *node) {
+	for _, text := range n.listHookAdvice() {
+		if !r.advised[text] {
+			r.advised[text] = true
+			r.send(Event{Type: EventWarning, Manifest: n.planned.Manifest, Reason: text})
+		}
 	}
 }
 

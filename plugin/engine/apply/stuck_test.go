@@ -170,8 +170,7 @@ func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 		time.AfterFunc(time.Minute, h.recoverPod)
 		r := h.run(objects...)
 		assert.Equal(t, VerdictDone, r.Verdict)
-		assert.Equal(t, []string{"Deployment.apps x/d: its new Pods keep crashing. Unless they recover, the run only waits for the timeout of 5m0s. " +
-			"apply --fail-fast ends a run at this point"}, r.Warnings)
+		assert.Equal(t, []string{"Deployment.apps x/d: its new Pods keep crashing. Unless they recover, the run only waits for the timeout of 5m0s"}, r.Warnings)
 		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Stuck && e.Elapsed == 3*time.Second }))
 	})
 }
@@ -248,4 +247,10 @@ func (h *harness) completeJobAfter(delay time.Duration) {
 	time.AfterFunc(delay, func() {
 		h.cluster.change("Job x/j", func(u *unstructured.Unstructured) { setCondition(u, "Complete", "True", "", "") })
 	})
+}
+
+// withoutLimits is for the tests about other parts of a wait. Package wait tests the limits.
+func withoutLimits(p Policy) Policy {
+	p.Limits = wait.Limits{}
+	return p
 }

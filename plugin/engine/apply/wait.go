@@ -10,6 +10,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/wait/observe"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -40,6 +42,7 @@ func (r *run) newObserver() waiter {
 				WaitRules:       policy.WaitRules,
 				AwaitsOperators: policy.AwaitsOperators,
 				Stuck:           policy.Stuck,
+				Limits:          policy.Limits,
 				CanRestore:      r.exec.Restore != nil && !r.exec.IsUndo,
 				ShowsLogs:       policy.CollectLogs && r.exec.Logs != nil,
 				OmitsLogTail:    policy.OmitsLogTail,
@@ -55,6 +58,7 @@ func (r *run) newObserver() waiter {
 		Clock:         r.clock,
 		Loop:          r.loop,
 		IsMissing:     r.isMissing,
+		DeletePod:     r.deletePod,
 		ReadLogs:      r.texts.logs,
 		Owned:         r.owned.newSearch(),
 		ManifestLabel: state.PartOfLabel,
@@ -64,6 +68,18 @@ func (r *run) newObserver() waiter {
 
 		FindDifferences: r.exec.FindDifferences,
 	})
+}
+
+// deletePod runs outside the loop.
+func (r *run) deletePod(o *plan.Object, pod *unstructured.Unstructured) error {
+	if session := r.exec.Sessions[o.Manifest]; session != nil {
+		if err := session.Hold(r.requests); err != nil {
+			return err
+		}
+	}
+	unchanged := cluster.DeleteOptions{UID: pod.GetUID(), ResourceVersion: pod.GetResourceVersion()}
+	_, err := r.exec.Client.Remove(r.requests, pods.Mapping(), pod.GetNamespace(), pod.GetName(), unchanged)
+	return err
 }
 
 // handOver lets the waiter decide the outcome of an object. live is the server's answer to a write, or the live object
@@ -137,7 +153,7 @@ func (r *run) handleWaitReport(report wait.Report) {
 	case wait.Advanced:
 		r.openEdgesIf(n, func(d dependant) bool { return d.isMetBy(report.Progress) })
 	case wait.Slow:
-		r.events.adviseOnManifest(n.planned.Manifest)
+		r.events.adviseOnHooks(n)
 		r.events.adviseOnTraffic(n)
 	case wait.Note, wait.Stuck:
 		r.owned.hasReportedUnread = r.owned.hasReportedUnread || report.Err != nil
@@ -199,6 +215,10 @@ func (r *run) failAfterWait(n *node, report wait.Report) {
 	n.isUndone = report.IsOverwritten
 	if n.isStuck && n.phase == phaseExplaining {
 		r.failFast() // first, so that no dependant starts
+	}
+	if advice := n.listHookAdvice(); n.unready && len(report.Summary) > 0 {
+		report.Details = slices.Concat(report.Details, advice)
+		report.Summary = slices.Concat(report.Summary, advice)
 	}
 	r.settle(n, OutcomeFailed, explanation{
 		reason:  report.Reason,

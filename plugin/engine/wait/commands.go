@@ -37,6 +37,8 @@ const (
 	NoProgress Progress = iota
 	// Halfway is a workload for which readiness.IsHalfway holds.
 	Halfway
+	// Stalled is a workload whose Pods have started, and stay unready. They may need the result of a hook.
+	Stalled
 	// LeadEnded is a custom resource whose operator has had its head start. It may need the result of a hook.
 	LeadEnded
 	// Unblocked is an object whose rule lets dependants start.

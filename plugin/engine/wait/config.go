@@ -38,6 +38,7 @@ type Policy struct {
 	// has no rule.
 	AwaitsOperators bool
 	Stuck           StuckPolicy
+	Limits          Limits
 	// CanRestore is set if the caller acts on Report.IsUnstarted.
 	CanRestore bool
 	// ShowsLogs adds the last log lines of a failing Pod to its reports.
@@ -48,14 +49,30 @@ type Policy struct {
 	FieldManager string
 }
 
+// Limits say when a run knows enough about new Pods. A limit of 0 is turned off.
+type Limits struct {
+	// Fault is how long a fault may last, unless the user has set a time limit.
+	Fault time.Duration
+	// Watch is how long a new container without a readiness probe must run.
+	Watch time.Duration
+	// Stall is how long started Pods stay unready until they count as Stalled.
+	Stall time.Duration
+}
+
+// DefaultLimits returns the limits for manifests. The kubelet tries again at about 190 seconds, so a dependency may be
+// three minutes late.
+func DefaultLimits() Limits {
+	return Limits{Fault: 200 * time.Second, Watch: 10 * time.Second, Stall: 2 * time.Minute}
+}
+
 // StuckPolicy is the reaction if a Pod of an object's new revision has a lasting readiness.Fault.
 type StuckPolicy int
 
 // The reactions to a stuck object.
 const (
 	IgnoreStuck StuckPolicy = iota
-	WarnIfStuck             // report that the run only waits for the timeout
-	FailIfStuck             // fail the object
+	WarnIfStuck             // report it, and fail the object at Limits.Fault
+	FailIfStuck             // fail the object after the Grace of its fault
 )
 
 // Activity describes the caller's work besides waiting.

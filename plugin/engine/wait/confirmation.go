@@ -25,6 +25,8 @@ type confirmation struct {
 	isComplete bool
 	// pause identifies the present pause between two looks. It is nil otherwise.
 	pause *time.Time
+	// announced is the subject that shows the watch of containers without a probe. It may be nil.
+	announced *subject
 	// hasWarned is set after the warning about failed looks.
 	hasWarned bool
 }

@@ -35,6 +35,8 @@ type history struct {
 	// fault is that of the last list of Pods. faultSince is the first list that had it.
 	fault      readiness.Fault
 	faultSince time.Time
+	// spell is the time in which the container has had one fault, whatever its state.
+	spell spell
 	// isNamed is set if a warning has asked to delete the Pod.
 	isNamed bool
 	// loggedCrashes is the number of crashes at the last read of the log. hasLog is set after that read.
@@ -57,6 +59,8 @@ type history struct {
 	attempt, failedAttempt time.Time
 	// wasDown is set if the container didn't run at one of the looks.
 	wasDown bool
+	// isWatched is set if the looks are for its lack of a readiness probe.
+	isWatched bool
 }
 
 func (all containers) find(pod readiness.Pod, name string) *history {
@@ -87,7 +91,9 @@ func (all containers) hasFailedAfterRepair() bool {
 func (all containers) noteFaults(troubles []readiness.Trouble, now time.Time) {
 	current := map[*history]readiness.Fault{}
 	for _, t := range troubles {
-		current[all.findFor(t)] = t.Fault
+		h := all.findFor(t)
+		current[h] = t.Fault
+		h.spell.note(t.NameFault(), now)
 	}
 	for _, h := range all {
 		if h.fault != current[h] {

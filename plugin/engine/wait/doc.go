@@ -29,6 +29,10 @@
 //	unknown.go                 a subject that can't be read
 //	containers.go              the history of each container
 //	pods.go, stuck.go          what the Pods of a waiting subject show
+//	hopeless.go                a fault that has lasted too long
+//	stalled.go                 started Pods that may wait for a hook
+//	dead_pods.go               the broken Pods that a StatefulSet doesn't replace
+//	unprobed.go                the first seconds of a container without a readiness probe
 //	failed_pull.go             a stopped Pod whose successor lacks its image
 //	patience.go                the other work that failing Pods may need
 //	first_limit.go             the limit that will end a wait

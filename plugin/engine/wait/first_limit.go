@@ -18,12 +18,13 @@ type timeLimit struct {
 
 func (l timeLimit) end() time.Time { return l.start.Add(l.length) }
 
-// describeFirstLimit names the limit that ends the wait for a subject if nothing changes.
-func (s *subject) describeFirstLimit() string {
+// describeFirstLimit names the limit that ends the wait for a subject if its fault stays.
+func (s *subject) describeFirstLimit(faultSince time.Time) string {
 	limits := []timeLimit{
 		{"the timeout", s.begun, s.findTimeout()},
 		{"the --run-timeout", s.config.Started, s.config.RunTimeout},
 		s.findOwnDeadline(),
+		{"the default limit", faultSince, s.findFaultLimit()},
 	}
 	limits = slices.DeleteFunc(limits, func(l timeLimit) bool { return l.length <= 0 })
 	first := slices.MinFunc(limits, func(a, b timeLimit) int { return a.end().Compare(b.end()) })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +32,11 @@ type harness struct {
 	isSilent bool
 	// failedLook is the answer to a ReadSnapshots if it has an error.
 	failedLook Snapshot
+	// deleted names the Pods of all DeletePod requests. deletionErr is their answer.
+	deleted     []string
+	deletionErr error
+	// stalledAt is the time of the first report of Stalled.
+	stalledAt time.Duration
 	// explanations counts the requests for the cause of a failure.
 	explanations int
 }
@@ -58,6 +64,9 @@ func parse(t *testing.T, text string) *unstructured.Unstructured {
 func (h *harness) send(in Input) {
 	result := h.waiter.Step(in, h.now)
 	for _, r := range result.Reports {
+		if r.Progress == Stalled && h.stalledAt == 0 {
+			h.stalledAt = h.now.Sub(h.waiter.Started)
+		}
 		if !slices.Contains([]ReportType{Began, Waiting, Advanced, Slow, Failing}, r.Type) {
 			h.log = append(h.log, fmt.Sprint(h.now.Sub(h.waiter.Started), " ", r.Type))
 			h.reasons = append(h.reasons, r.Reason)
@@ -76,6 +85,9 @@ func (h *harness) answer(request Request) {
 		if !h.isSilent {
 			h.send(Seen{ID: r.ID, Live: h.waiter.find(r.ID).latest})
 		}
+	case DeletePod:
+		h.deleted = append(h.deleted, r.Pod.GetName())
+		h.send(PodDeletion{ID: r.ID, Name: r.Pod.GetName(), Err: h.deletionErr})
 	case Explain:
 		h.explanations++
 		h.send(Explained{ID: r.ID})
@@ -105,13 +117,28 @@ func (h *harness) listPods(query PodQuery) Pods {
 	found := Pods{ID: query.ID}
 	pods := cmp.Or(h.podsByID[query.ID], h.pods)
 	if pods != "" && !query.IsSkipped {
-		found.All = []readiness.Pod{{Unstructured: parse(h.t, pods), Age: readiness.New}}
+		found.All = h.parsePods(pods)
 		found.Troubles = readiness.JudgePods(query.Live, found.All)
 	}
 	if len(found.Troubles) > 0 {
 		found.Reason = "a Pod is in trouble"
 	}
 	return found
+}
+
+// parsePods takes the age of each Pod from its label old, and its latest event from its label event.
+func (h *harness) parsePods(text string) (all []readiness.Pod) {
+	for one := range strings.SplitSeq(text, "\n---\n") {
+		pod := readiness.Pod{Unstructured: parse(h.t, one)}
+		if pod.GetLabels()["old"] != "" {
+			pod.Age = readiness.Old
+		}
+		if reason := pod.GetLabels()["event"]; reason != "" {
+			pod.Events = []readiness.Event{{Reason: reason, Last: h.now}, {Reason: "Failed", Last: h.waiter.Started}}
+		}
+		all = append(all, pod)
+	}
+	return all
 }
 
 // runUntil rings the alarms up to a time since the start.

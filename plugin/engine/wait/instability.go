@@ -49,6 +49,8 @@ type instability struct {
 	reason string
 	// isRoutine is set if the user needn't know about it.
 	isRoutine bool
+	// isYoung is set if a container without a probe only hasn't run for long enough.
+	isYoung bool
 	// lacksAnswer is set if only the first answer of an operator is missing.
 	lacksAnswer bool
 	// fault is the failure if the watch ends now, and cause is the masked trouble of a Pod. Both may be empty.
@@ -118,7 +120,7 @@ func (s *subject) needsLook(now time.Time) bool {
 		return true
 	case !s.watch.lookedAt.IsZero():
 		return now.Sub(s.watch.lookedAt) >= lookInterval
-	case s.judge.hasNewSpec, s.Planned.Past.Awaited, s.watch.hasNewSettings:
+	case s.judge.hasNewSpec, s.Planned.Past.Awaited, s.watch.hasNewSettings, len(s.listUnprobed()) > 0:
 		return true
 	case s.isOnlyWatchedForRestart() && !s.hasReloader():
 		return true
@@ -168,7 +170,7 @@ func (c *confirmation) handleLookError(t *step, s *subject, found Snapshot) (loo
 		return false
 	}
 	w.readFailures++
-	if found.IsTemporary && w.instability.isShown() { // a failed read must not clear an instability
+	if found.IsTemporary && w.instability.isShown() && !w.instability.isYoung { // a failed read must not clear an instability
 		return true
 	}
 	if found.IsTemporary && w.readFailures < maxReadFailures {
@@ -189,12 +191,13 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Snapshot) {
 	w.hasLateAnswer = s.judge.noteAnswer(found.Live) || w.hasLateAnswer
 	verdict := s.decide(found.Live, t.now)
 	isReady := verdict.State == readiness.Ready
-	var next instability
+	var next, young instability
 	isAcceptedByUser := isReady && s.judge.isRuledByUser(found.Live)
 	if !isAcceptedByUser && !verdict.IsPaused {
 		next = c.examinePods(s, found.Pods, t.now)
+		young = c.watchUnprobed(s, found.Pods, t.now)
 	}
-	hasRelapsed := s.isReady && !isReady && !isScaled(s.latest, found.Live)
+	hasRelapsed := s.isReady && !isReady && !isScaled(s.latest, found.Live) && !s.containers.has((*history).hasFinishedWork)
 	switch {
 	case next.isShown():
 		if hasRelapsed && !next.hasFault() {
@@ -214,7 +217,7 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Snapshot) {
 		}
 		setInstability(t, s, early)
 	default:
-		setInstability(t, s, instability{})
+		setInstability(t, s, young)
 	}
 }
 
@@ -255,7 +258,7 @@ func isCurrentPod(pod readiness.Pod) bool {
 
 func (c *confirmation) examineContainer(h *history, pod string, life readiness.ContainerRun, now time.Time) instability {
 	h.noteLife(life, now)
-	if !h.hasSettled(now) {
+	if !h.hasSettled(now) && !h.hasFinishedWork() {
 		return h.describe(pod, now)
 	}
 	if h.wasDown && h.since.After(c.lastRecovery) {
@@ -296,7 +299,7 @@ func endWatch(t *step, s *subject) {
 		return
 	}
 	s.state = ended
-	if last.isShown() {
+	if last.isShown() && !last.isYoung {
 		t.note(s, "not checked: "+last.reason)
 	}
 	setInstability(t, s, instability{})

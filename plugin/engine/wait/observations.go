@@ -62,6 +62,14 @@ type JobPod struct {
 	Pod readiness.Pod
 }
 
+// PodDeletion is the result of a DeletePod. HasChanged is set if Err only says that the Pod has changed or is gone.
+type PodDeletion struct {
+	ID         ID
+	Name       string
+	Err        error
+	HasChanged bool
+}
+
 // Crash has the most telling log line of a crashed container. Line is empty if it has no log yet.
 type Crash struct {
 	ID   ID

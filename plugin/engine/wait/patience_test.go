@@ -106,11 +106,12 @@ func TestWarningNamesTheFirstLimit(t *testing.T) {
 		"its progressDeadlineSeconds of 2m0s": {answer: withDeadline("120")},
 		"the timeout of 5m0s":                 {answer: withDeadline("600")},
 		"the timeout of 5m0s.":                {answer: afterRollout},
+		"the default limit of 3m20s":          {answer: withDeadline("600"), policy: withDefaults()},
 		"the --run-timeout of 1m0s":           {answer: withDeadline("120"), change: func(p *Policy, _ *plan.Object) { p.RunTimeout = time.Minute }},
 		"its activeDeadlineSeconds of 4m0s":   {answer: strings.Replace(job(""), "status:", "spec: {activeDeadlineSeconds: 240}, status:", 1)},
 	} {
 		s.policy.Stuck = WarnIfStuck
-		s.events = []event{{pods: pod(0, "{waiting: {reason: InvalidImageName}}")}}
-		assert.Contains(t, s.play(t).reasons[0], "the run only waits for "+wanted)
+		s.events = []event{{pods: waitsFor("ErrImageNeverPull")}}
+		assert.Contains(t, s.play(t).reasons[0]+".", "the run only waits for "+wanted)
 	}
 }

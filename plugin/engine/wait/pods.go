@@ -119,6 +119,8 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 	countFailures(t, s, found.All)
 	warnAboutOldPods(t, s, found.All)
 	checkFailedPull(t, s, found)
+	deleteDeadPod(t, s, found)
+	checkStalled(t, s, found)
 	checkStuck(t, s, found)
 	if s.state == waiting && s.describe().whole != before {
 		s.lastActivity = t.now

@@ -123,3 +123,11 @@ type Explain struct {
 	Live     *unstructured.Unstructured
 	Reported string
 }
+
+// DeletePod asks for PodDeletion. It is the only request that writes, and must fail if the Pod has changed.
+type DeletePod struct {
+	request
+	ID      ID
+	Planned *plan.Object
+	Pod     *unstructured.Unstructured
+}

@@ -11,12 +11,12 @@ import (
 
 // checkStuck decides whether a Pod of a subject's new revision has a lasting fault.
 func checkStuck(t *step, s *subject, found Pods) {
-	if t.Stuck == IgnoreStuck || s.state != waiting || s.isStuck {
+	if t.Stuck == IgnoreStuck || s.state != waiting {
 		return
 	}
 	warnIfBlocked(t, s, found.Troubles)
 	counting := slice.Filter(found.Troubles, func(trouble readiness.Trouble) bool {
-		return trouble.Fault.Text != "" && trouble.Pod.Age == readiness.New && !t.mayRecover(s, trouble)
+		return trouble.NameFault() != "" && trouble.Pod.Age == readiness.New && !t.mayRecover(s, trouble)
 	})
 	s.containers.noteFaults(counting, t.now)
 	lasting := slice.Filter(found.Troubles, func(trouble readiness.Trouble) bool {
@@ -24,28 +24,28 @@ func checkStuck(t *step, s *subject, found Pods) {
 		hasRetried := t.hasRetried(s, h, trouble.Restarts) // also without a fault, since it notes the count
 		return hasRetried && h.hasLastingFault(t.now)
 	})
-	fault := ""
-	if s.rejections.note(found.All, t.now) {
-		fault = "are rejected by their nodes, one after another"
+	fault := s.findOldestFault(lasting)
+	if s.rejections.note(found.All, t.now) && fault.Text == "" {
+		fault = lastingFault{readiness.Fault{Text: "are rejected by their nodes, one after another"}, s.rejections.first}
 	}
-	if len(lasting) > 0 {
-		fault = lasting[0].Fault.Text
-	}
-	t.withFailingPods[s] = t.isFailingJob(s, found.All) || fault != "" || slices.ContainsFunc(found.Troubles, blocksRollout)
-	if fault == "" || t.mustKeepWaiting(s) {
+	t.withFailingPods[s] = t.isFailingJob(s, found.All) || fault.Text != "" || slices.ContainsFunc(found.Troubles, blocksRollout)
+	if fault.Text == "" || t.mustKeepWaiting(s) {
 		return
 	}
-	s.isStuck = true
-	text := "its new Pods " + fault
+	text := "its new Pods " + fault.Text
 	if s.isUntouched() && !s.Planned.Past.Awaited {
-		text = "its Pods " + fault
+		text = "its Pods " + fault.Text
 	}
-	if t.Stuck == FailIfStuck {
+	wasStuck := s.isStuck
+	s.isStuck = true
+	switch {
+	case t.Stuck == FailIfStuck:
 		t.failWithCause(s, s.describeLastState().withPrefix(text+": "))
-		return
+	case s.isHopeless(fault, found.Troubles, t.now):
+		t.endHopeless(s, fault, text)
+	case !wasStuck:
+		t.report(s, Report{Type: Stuck, Reason: text + ". Unless they recover, the run only waits for " + s.describeFirstLimit(fault.since)})
 	}
-	text += ". Unless they recover, the run only waits for " + s.describeFirstLimit() + ". apply --fail-fast ends a run at this point"
-	t.report(s, Report{Type: Stuck, Reason: text})
 }
 
 func blocksRollout(trouble readiness.Trouble) bool {
@@ -58,7 +58,7 @@ func warnIfBlocked(t *step, s *subject, troubles []readiness.Trouble) {
 	var names []string
 	for _, trouble := range troubles {
 		pod := s.containers.find(trouble.Pod, "")
-		if blocksRollout(trouble) && !pod.isNamed {
+		if blocksRollout(trouble) && !pod.isNamed && !s.mayDelete(trouble) {
 			pod.isNamed = true
 			names = append(names, trouble.Pod.GetName())
 		}

@@ -48,6 +48,9 @@ type subject struct {
 	containers containers
 	rejections rejections
 	pull       failedPull
+	dead       deadPods
+	// stalledSince is the first of the lists in which all Pods had started.
+	stalledSince time.Time
 	// lastActivity is for Strategy.Idle. refusedSince is the first of the looks that found its creation refused.
 	lastActivity, refusedSince time.Time
 	// watch is nil unless the confirmation knows the subject.
@@ -216,7 +219,9 @@ func (s *subject) describeFailure(c cause.Cause) Report {
 		failed.Reason = own + "; " + c.Headline
 		failed.Details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
 	}
-	failed.Summary = c.Summarize(own)
+	advice := s.adviseOnProbes(c.Trouble)
+	failed.Details = append(failed.Details, advice...)
+	failed.Summary = append(c.Summarize(own), advice...)
 	failed.BrokenSince = c.FindBreak(s.latest, true, s.begun)
 	failed.HasLog = c.Trouble.HasLog() && (c.LogQuote != "" || !s.config.ShowsLogs)
 	return failed

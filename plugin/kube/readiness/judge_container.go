@@ -17,8 +17,10 @@ import (
 type Fault struct {
 	// Text completes the sentence "The Pods …".
 	Text string
-	// Grace is how long the fault must last before it counts.
+	// Grace is how long the fault must last before it counts. --fail-fast ends a run then.
 	Grace time.Duration
+	// IsFinal is set if the fault can't end at all, so that no run waits for that.
+	IsFinal bool
 }
 
 const (
@@ -34,16 +36,16 @@ const (
 
 var (
 	crashLoop     = Fault{Text: "keep crashing"}
-	missingVolume = Fault{"can't mount a volume", createGrace}
+	missingVolume = Fault{Text: "can't mount a volume", Grace: createGrace}
 	// waitingFaults are by the reason why a container waits.
 	waitingFaults = map[string]Fault{
-		"InvalidImageName":           {cannotPull, 0},
-		"ImageInspectError":          {cannotPull, 0},
-		"ErrImageNeverPull":          {cannotPull, 0},
-		"ErrImagePull":               {cannotPull, pullGrace},
-		"ImagePullBackOff":           {cannotPull, pullGrace},
-		"CreateContainerConfigError": {"can't create a container", createGrace},
-		"CreateContainerError":       {"can't create a container", createGrace},
+		"InvalidImageName":           {Text: cannotPull, IsFinal: true},
+		"ImageInspectError":          {Text: cannotPull},
+		"ErrImageNeverPull":          {Text: cannotPull},
+		"ErrImagePull":               {Text: cannotPull, Grace: pullGrace},
+		"ImagePullBackOff":           {Text: cannotPull, Grace: pullGrace},
+		"CreateContainerConfigError": {Text: "can't create a container", Grace: createGrace},
+		"CreateContainerError":       {Text: "can't create a container", Grace: createGrace},
 	}
 	missingSource = regexp.MustCompile(`(secret|configmap) "[^"]*" not found|references non-existent (secret|config) key`)
 )
@@ -266,18 +268,4 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 			return
 		}
 	}
-}
-
-// HasStarted reports whether any container or init container of the Pod has run.
-func (p Pod) HasStarted() bool {
-	return slices.ContainsFunc(listContainers(readPod(p.Unstructured)), func(c container) bool {
-		return c.State.Waiting == nil || c.RestartCount > 0 || c.LastTerminationState.Terminated != nil
-	})
-}
-
-// FailsToPull reports whether a container of the Pod waits for an image that its node can't get.
-func (p Pod) FailsToPull() bool {
-	return slices.ContainsFunc(listContainers(readPod(p.Unstructured)), func(c container) bool {
-		return waitingFaults[c.waitingReason()].Text == cannotPull
-	})
 }

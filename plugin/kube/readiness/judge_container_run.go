@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"cmp"
 	"time"
 )
 
@@ -14,6 +15,10 @@ type ContainerRun struct {
 	Fault Fault
 	// Started is by the clock of the node. It is zero unless the container runs.
 	Started time.Time
+	// UntilReady is how long it had run when its Pod became ready. Both times are by the clock of the node.
+	UntilReady time.Duration
+	// HasExitedWell is set if its last end had the exit code 0.
+	HasExitedWell bool
 	// LastLength is how long the container ran before its last restart.
 	LastLength time.Duration
 }
@@ -31,7 +36,13 @@ func (p Pod) ListLives() (all []ContainerRun) {
 		if life.IsRunning {
 			life.Started = c.State.Running.StartedAt.Time
 		}
+		if ready := FindCondition(p.Object, "Ready"); ready.Status == "True" && !life.Started.IsZero() && ready.Changed.After(life.Started) {
+			life.UntilReady = ready.Changed.Sub(life.Started)
+		}
 		last := c.LastTerminationState.Terminated
+		if end := cmp.Or(c.State.Terminated, last); end != nil {
+			life.HasExitedWell = end.ExitCode == 0
+		}
 		if last != nil && last.StartedAt.Unix() > 0 { // a start error is dated to 1970
 			life.LastLength = last.FinishedAt.Sub(last.StartedAt.Time)
 		}

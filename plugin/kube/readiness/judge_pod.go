@@ -75,6 +75,15 @@ func (t Trouble) IsBroken() bool {
 	return t.Ending != NotEnded || t.Fault != Fault{} || !isCreating(t.Waiting)
 }
 
+// NameFault returns the text of the fault that a trouble has or leads to, or "". It stays the same between the
+// restarts of a container.
+func (t Trouble) NameFault() string {
+	if t.Fault.Text == "" && t.Ending != NotEnded {
+		return crashLoop.Text
+	}
+	return t.Fault.Text
+}
+
 // IsUnscheduled reports whether the Pod waits for a node.
 func (t Trouble) IsUnscheduled() bool {
 	return t.Container == "" && !t.IsBroken() && fields.TextAt(t.Pod.Object, "spec", "nodeName") == ""

@@ -98,7 +98,7 @@ func TestBarePodIsNotReadyWhileItsOldContainerRuns(t *testing.T) {
 func TestFaultsOfPods(t *testing.T) {
 	const crashLoop = "restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}}"
 	const ofJob = "labels: {of: job}"
-	crashes, noImage := Fault{Text: "keep crashing"}, Fault{"can't pull an image", pullGrace}
+	crashes, noImage := Fault{Text: "keep crashing"}, Fault{Text: "can't pull an image", Grace: pullGrace}
 	for name, c := range map[string]struct {
 		metadata, status string
 		want             Fault
@@ -113,8 +113,8 @@ func TestFaultsOfPods(t *testing.T) {
 		"a Job lacks its image": {ofJob, "state: {waiting: {reason: ErrImagePull}}", noImage},
 		"pull back-off":         {"", "state: {waiting: {reason: ImagePullBackOff}}", noImage},
 		"short image name":      {"", "state: {waiting: {reason: ImageInspectError}}", Fault{Text: noImage.Text}},
-		"invalid image":         {"", "state: {waiting: {reason: InvalidImageName}}", Fault{Text: noImage.Text}},
-		"missing Secret":        {"", "state: {waiting: {reason: CreateContainerConfigError}}", Fault{"can't create a container", createGrace}},
+		"invalid image":         {"", "state: {waiting: {reason: InvalidImageName}}", Fault{Text: noImage.Text, IsFinal: true}},
+		"missing Secret":        {"", "state: {waiting: {reason: CreateContainerConfigError}}", Fault{Text: "can't create a container", Grace: createGrace}},
 		"slow pull":             {"", "state: {waiting: {reason: ContainerCreating}}", Fault{}},
 	} {
 		for _, field := range []string{"containerStatuses", "initContainerStatuses"} {

@@ -136,13 +136,18 @@ func GuessOwner(pod metav1.Object) object.Ref {
 // DesiredRevision returns the revision that a live workload wants for one of its Pods. A partition
 // keeps the first Pods at the current revision.
 func DesiredRevision(workload map[string]any, pod string) string {
-	partition, _ := object.Field(workload, "spec", "updateStrategy", "rollingUpdate", "partition").(int64)
-	first, _ := object.Field(workload, "spec", "ordinals", "start").(int64)
-	ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64)
-	if err == nil && ordinal < first+partition {
+	if IsBelowPartition(workload, pod) {
 		return fields.TextAt(workload, "status", "currentRevision")
 	}
 	return fields.TextAt(workload, workloads[object.RefOf(workload).GroupKind()].Revision...)
+}
+
+// IsBelowPartition reports whether the rollout of a StatefulSet leaves one of its Pods alone.
+func IsBelowPartition(workload map[string]any, pod string) bool {
+	partition, _ := object.Field(workload, "spec", "updateStrategy", "rollingUpdate", "partition").(int64)
+	first, _ := object.Field(workload, "spec", "ordinals", "start").(int64)
+	ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64)
+	return err == nil && ordinal < first+partition
 }
 
 // ListLastingWorkloads returns the kinds that may start Pods at any time, and that no other workload creates.

@@ -11,6 +11,8 @@ var (
 	origin = regexp.MustCompile(`\[[\w./:#-]*\]|[\w./-]+\.\w+:\d+`)
 	// farewellWord matches a word with which a program announces its end.
 	farewellWord = regexp.MustCompile(`^(exit(ing|ed)?|quit(ting)?|abort(ing|ed)?|(good)?bye|shut(ting|down)?|terminat(ing|ed)|stopp(ing|ed)|giving|gave)$`)
+	// surrender matches a line that ends a series of attempts, and has no reason after that.
+	surrender = regexp.MustCompile(`(?i)\b(giving|gives|give|gave) up\b[^:]*$`)
 	// emptyWord matches a word that adds no reason to a farewell: a filler, a level, or the key of a structured line.
 	emptyWord = regexp.MustCompile(`^(the|is|will|now|down|completed?|gracefully|due|to|with|errors|code|status|` +
 		`up|after|tries|attempts|retries|too|many|server|process|program|app|application|service|level|lvl|severity|msg|message|time|timestamp|ts|caller|pid|[a-z]|` +

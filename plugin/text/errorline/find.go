@@ -36,6 +36,18 @@ func Find(lines []string, hasEnded bool) int {
 	return best.index
 }
 
+// IsClear reports whether the line that Find has chosen states an error, and says more than that the program gives up.
+func IsClear(lines []string, index int) bool {
+	entries := dropFarewells(dropExitReport(splitEntries(lines)))
+	if len(entries) == 0 {
+		return false
+	}
+	raiseLastWords(entries)
+	return slices.ContainsFunc(entries, func(e entry) bool {
+		return e.index == index && lowerHarmless(e).severity >= complaint && (e.hasStack || !surrender.MatchString(e.text))
+	})
+}
+
 func findLastText(lines []string) int {
 	for i, line := range slices.Backward(lines) {
 		if strings.TrimSpace(line) != "" {

@@ -34,7 +34,7 @@ spec:
     metadata: {labels: {app: worker}}
     spec:
       containers:
-      - {name: worker, image: "registry.example/worker:1", envFrom: [{configMapRef: {name: worker}}]}
+      - {name: worker, image: "registry.example/worker:1", readinessProbe: {tcpSocket: {port: 80}}, envFrom: [{configMapRef: {name: worker}}]}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -46,4 +46,4 @@ spec:
     spec:
       serviceAccountName: web
       containers:
-      - {name: web, image: "registry.example/web:1", envFrom: [{configMapRef: {name: web}}, {secretRef: {name: web}}]}
+      - {name: web, image: "registry.example/web:1", readinessProbe: {tcpSocket: {port: 80}}, envFrom: [{configMapRef: {name: web}}, {secretRef: {name: web}}]}

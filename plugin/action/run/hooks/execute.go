@@ -89,6 +89,7 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 		WaitTimeout:     h.Policy.WaitTimeout,
 		RequireAllReady: true,
 		Stuck:           h.Policy.Stuck,
+		Limits:          wait.Limits{Fault: h.Policy.Limits.Fault},
 	}
 	executor := apply.Executor{
 		Client:   h.Cluster,

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -236,6 +237,15 @@ type EventHooks struct {
 	Release string
 	Hooks   []helm.Hook
 	Event   helm.Event
+}
+
+// Describe names the hooks that run at the event.
+func (h EventHooks) Describe() string {
+	due := slice.Filter(h.Hooks, func(one helm.Hook) bool { return one.On(h.Event) && !one.GrantsAccess() })
+	if len(due) == 0 {
+		return "only permissions"
+	}
+	return wording.List(slice.Map(due, func(one helm.Hook) string { return nameHook(one).Brief() }), maxNamedHooks)
 }
 
 // HooksAround are the hooks before and after the objects of one manifest.

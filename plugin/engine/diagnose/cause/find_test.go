@@ -98,7 +98,7 @@ func TestSummaryStartsWithTheMostTellingLine(t *testing.T) {
 	trouble := readiness.Trouble{Pod: readiness.Pod{Unstructured: &unstructured.Unstructured{}}, Ending: readiness.Exited}
 	trouble.Pod.SetName("p")
 	summarize := func(log ...string) []string {
-		return summarizePod(trouble, "exit code 2", nil, newExcerpt(trouble, log))
+		return summarizePod(trouble, "exit code 2", nil, newExcerpt(trouble, log, false))
 	}
 	assert.Equal(t, []string{"exit code 2: panic: boom", "other lines in the log of Pod p:", "  start", "  \terror.go:1"},
 		summarize("start", "panic: boom", "", "\terror.go:1"))

@@ -19,6 +19,8 @@ const (
 	// maxShownLines are shown. They start with linesBeforeError, or with more if the log ends soon after the error.
 	maxShownLines    = 10
 	linesBeforeError = 3
+	// tailLines are quoted if no line clearly is the error.
+	tailLines = 3
 	// maxShownBytes limits a line.
 	maxShownBytes = 500
 	// minCutBytes is the length from which the kubelet may have cut off the start of a termination message.
@@ -37,12 +39,15 @@ type excerpt struct {
 	lastLine string
 }
 
-// newExcerpt chooses from masked lines.
-func newExcerpt(t readiness.Trouble, lines []string) excerpt {
+// newExcerpt chooses from masked lines. With mayQuoteTail, a crash without a clear error gets its last lines as the quote.
+func newExcerpt(t readiness.Trouble, lines []string, mayQuoteTail bool) excerpt {
 	hasEnded := t.Ending == readiness.Exited || t.Ending == readiness.OutOfMemory
 	message := errorline.FindMessage(lines, hasEnded)
 	if len(message) == 0 {
 		return excerpt{}
+	}
+	if mayQuoteTail && t.Ending == readiness.Exited && !errorline.IsClear(lines, message[0]) {
+		message = listTail(lines)
 	}
 	e := excerpt{lastLine: findLastLine(lines)}
 	var quoted []string
@@ -57,6 +62,16 @@ func newExcerpt(t readiness.Trouble, lines []string) excerpt {
 	}
 	e.quote = strings.Join(quoted, " | ")
 	return e
+}
+
+// listTail returns the indexes of the last lines that aren't blank.
+func listTail(lines []string) (tail []int) {
+	for i, line := range lines {
+		if strings.TrimSpace(line) != "" {
+			tail = append(tail, i)
+		}
+	}
+	return tail[max(0, len(tail)-tailLines):]
 }
 
 // chooseShownLines returns the indexes of a message and of its neighbours.
@@ -105,7 +120,7 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr erro
 	if len(lines) == 0 && !t.FailingSince.IsZero() {
 		return excerpt{}, []string{"the log has no line since " + t.FailingSince.UTC().Format(time.RFC3339)}
 	}
-	log = newExcerpt(t, lines)
+	log = newExcerpt(t, lines, !f.OmitsLogTail)
 	if f.OmitsLogTail && log.quote != "" {
 		log.lines = []string{log.quote}
 		log.others = nil
@@ -125,5 +140,5 @@ func (f Finder) readOutput(ctx context.Context, t readiness.Trouble) excerpt {
 	if f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil {
 		return excerpt{quote: mask.Hidden}
 	}
-	return newExcerpt(t, strings.Split(f.Logs.Masker().ScrubOutput(output), "\n"))
+	return newExcerpt(t, strings.Split(f.Logs.Masker().ScrubOutput(output), "\n"), false)
 }

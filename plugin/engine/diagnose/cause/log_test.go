@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
@@ -146,4 +147,23 @@ status:
 	pod := client.Objects[0].Unstructured()
 	f := Finder{Pods: pods.NewReader(client), Logs: podlog.NewReader(stub.Log(""), mask.New(nil))}
 	assert.Equal(t, []string{"event Unhealthy: Liveness probe failed"}, f.ExplainPast(t.Context(), pod, pod).Observations)
+}
+
+func TestCrashWithoutAClearErrorQuotesItsLastLines(t *testing.T) {
+	for name, c := range map[string]struct {
+		log              []string
+		quote, quoteInCI string
+	}{
+		"a clear error": {[]string{"start", "ERROR no table carts", "Exiting"}, "ERROR no table carts", "ERROR no table carts"},
+		"no error":      {[]string{"start", "host db", "", "port 0", "schema 7"}, "host db | port 0 | schema 7", "schema 7"},
+		"it gives up": {
+			[]string{"start", "db:5432 is closed", "db:5432 is closed", "FATAL giving up on the database"},
+			"db:5432 is closed | db:5432 is closed | FATAL giving up on the database", "FATAL giving up on the database",
+		},
+		"it says why": {[]string{"start", "FATAL giving up: no table carts"}, "FATAL giving up: no table carts", "FATAL giving up: no table carts"},
+	} {
+		crash := readiness.Trouble{Ending: readiness.Exited}
+		assert.Equal(t, c.quote, newExcerpt(crash, c.log, true).quote, name)
+		assert.Equal(t, c.quoteInCI, newExcerpt(crash, c.log, false).quote, name)
+	}
 }

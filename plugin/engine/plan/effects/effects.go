@@ -59,7 +59,7 @@ func allChecks() []effectType {
 		{failon.TakeoverEffect, combine(findTakeovers, findForeignDeletions)},
 		{failon.NewObjectEffect, findUnmetNeeds},
 		{failon.StaleConfigEffect, findStaleConfig},
-		{failon.RestartEffect, combine(findRestarts, findReloads, findEarlyStops, findWaitsForClaims)},
+		{failon.RestartEffect, combine(findRestarts, findDeadPods, findReloads, findEarlyStops, findWaitsForClaims)},
 	}
 }
 

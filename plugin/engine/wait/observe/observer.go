@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
@@ -36,6 +37,8 @@ type Config struct {
 	Loop   Loop
 	// IsMissing reports whether the error of a read proves that an object doesn't exist. It may block.
 	IsMissing func(ctx context.Context, o *plan.Object, err error) bool
+	// DeletePod deletes a Pod of an object, unless the Pod has changed. It may block.
+	DeletePod func(o *plan.Object, pod *unstructured.Unstructured) error
 	// ReadLogs returns the reader that masks all texts of causes.
 	ReadLogs func() *podlog.Reader
 	// FindDifferences may be nil.
@@ -114,6 +117,8 @@ func (o *Observer) start(request wait.Request) {
 		o.answer(o.prepareLook(r.Queries))
 	case wait.WatchJobPods:
 		o.watchJobPods(r)
+	case wait.DeletePod:
+		o.answer(func() wait.Input { return o.deletePod(r) })
 	case wait.KeepLog:
 		o.keepLog(r)
 	case wait.ReadCrash:

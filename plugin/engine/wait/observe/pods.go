@@ -60,6 +60,11 @@ func (o *Observer) listPods(reader *pods.Reader, query wait.PodQuery) wait.Pods 
 	return found
 }
 
+func (o *Observer) deletePod(r wait.DeletePod) wait.PodDeletion {
+	err := o.DeletePod(r.Planned, r.Pod)
+	return wait.PodDeletion{ID: r.ID, Name: r.Pod.GetName(), Err: err, HasChanged: apierrors.IsConflict(err) || apierrors.IsNotFound(err)}
+}
+
 // lackOfRoom matches the reasons of the scheduler and of admission that other Pods can cause.
 var lackOfRoom = regexp.MustCompile(`Insufficient |Too many pods|anti-affinity|free ports|topology spread|volume count|exceeded quota`)
 
