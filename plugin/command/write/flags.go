@@ -44,7 +44,7 @@ func (o *Options) AddUpdateFlags(cmd *cobra.Command) {
 	f.BoolVar(&o.Wait, "wait", true, "Wait for applied objects to be ready", flags.Waiting, flags.KeptInUndo)
 	f.BoolVar(&o.failFast, "fail-fast", false,
 		"End the run sooner when Pods keep crashing, or lack their image, Secret or ConfigMap. This may fail a release that is only late",
-		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
+		flags.Waiting, flags.NotInUndo)
 	f.BoolVar(&o.Run.Apply.Replan, "replan", false, "If an object changes after the diff, compare it again and apply it, without asking again",
 		flags.Changes, flags.KeptInUndo)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)",

@@ -31,7 +31,7 @@ func (p *spell) note(fault string, now time.Time) {
 	p.last = now
 }
 
-// lastingFault is a fault with the time at which this run first saw it. It is zero if there is none.
+// lastingFault is a fault with the time at which this run first saw it. It is zero without a fault.
 type lastingFault struct {
 	readiness.Fault
 	since time.Time

@@ -35,7 +35,7 @@ func (s *Service) newClaimKeeper(id identity) *claimKeeper {
 	return &claimKeeper{Service: s, id: id, kept: sets.New[string](), dropped: sets.New[string]()}
 }
 
-// keepClaims returns the rule by which a stage deletes no claim that must stay. A StatefulSet gives up its claims first.
+// keepClaims returns the rule that spares the claims of a stage that must stay. A StatefulSet gives up its claims first.
 // Any other operation leaves the plan, because an operator may delete its claims without an owner reference too.
 func (k *claimKeeper) keepClaims(st *stage) planner.Rule {
 	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {

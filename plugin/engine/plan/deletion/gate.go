@@ -29,7 +29,7 @@ type Policy struct {
 	KeepUsed bool
 	// GuardsUpdates lets only PruneProtected allow an update that deletes claims. Otherwise the warning data covers it.
 	GuardsUpdates bool
-	// KeepsMarkedSecrets renews the mark of a desired Secret, which an undone run had taken back.
+	// KeepsMarkedSecrets renews the mark of a desired Secret, which an undone run has removed.
 	KeepsMarkedSecrets bool
 	// AdvisesForget names the command that keeps a protected object.
 	AdvisesForget bool

@@ -25,7 +25,7 @@ func findDeadPods(ctx context.Context, cv *clusterView) (out []finding) {
 		if view.ReadInt(c.Live, 0, "status", "readyReplicas") >= view.ReadInt(c.Live, 0, "status", "replicas") {
 			continue
 		}
-		pods, _ := cv.ListPods(ctx, c.Ref.Namespace, view.Active) // without them, the wait can't delete any
+		pods, _ := cv.ListPods(ctx, c.Ref.Namespace, view.Active) // runCheck reports a failed read
 		var names []string
 		for _, p := range pods {
 			isDead := readiness.Pod{Unstructured: p.Unstructured}.IsDead()

@@ -12,9 +12,12 @@ func TestPlanNamesTheBrokenPodsOfAStatefulSet(t *testing.T) {
 	}
 	ofHelm := update("{waiting: {reason: ErrImagePull}}", restarts)
 	ofHelm.isOfHelm = true
+	unread := update("{running: {}}", restarts, "not-checked StatefulSet n/web is not checked for all effects of type restart: you may not list Pods")
+	unread.forbidden = "Pod"
 	checkScenarios(t, "restart", map[string]scenario{
 		"a failed pull": update("{waiting: {reason: ErrImagePull}}", restarts, deletes),
 		"only unready":  update("{running: {}}", restarts),
+		"no permission": unread,
 		"Helm":          ofHelm,
 	})
 }

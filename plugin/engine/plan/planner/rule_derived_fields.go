@@ -72,7 +72,7 @@ func fitPolicyTypes(_ context.Context, s *subject) (objectDecision, error) {
 	return objectDecision{compareAgain(lesson{policyTypes: fitting})}, nil
 }
 
-// derivePolicyTypes sends the result of fitPolicyTypes, whoever has set the live types.
+// derivePolicyTypes sends the result of fitPolicyTypes, even if others have set the live types.
 func derivePolicyTypes(_ context.Context, s *subject) (objectDecision, error) {
 	if s.lesson == nil || s.lesson.policyTypes == nil {
 		return nil, nil
