@@ -40,6 +40,7 @@ func (o *Options) chooseLogs(env *cli.Env) {
 	o.Run.StreamsEvents = o.View.Output.Value == views.OutputEvents
 	o.Run.FollowsHookLogs = o.logs != nil && o.Run.Apply.CollectLogs && (o.logs.Changed || isWatched)
 	o.Run.Apply.OmitsLogTail = host.IsCI(env.Getenv) && (o.logs == nil || !o.logs.Changed)
+	o.Run.Undo.Apply.OmitsLogTail = o.Run.Apply.OmitsLogTail
 }
 
 // review shows a run and asks for confirmation. It returns the run that the user has confirmed,

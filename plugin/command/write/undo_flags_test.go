@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/prune"
@@ -36,4 +37,17 @@ func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
 	wanted.Apply.CollectLogs = false
 	wanted.Apply.Guards = append(wanted.Apply.Guards, prune.TakenOver{Manager: "ci"})
 	assert.Equal(t, wanted, o.Run.Undo)
+}
+
+func TestUndoInCIOnlyQuotesTheErrorOfALog(t *testing.T) {
+	env := &cli.Env{Getenv: func(name string) string { return map[string]string{"CI": "true"}[name] }}
+	for line, omitsTail := range map[string]bool{"--atomic": true, "--atomic --logs": false} {
+		o := NewOptions("apply")
+		cmd := &cobra.Command{}
+		o.AddApplyFlags(cmd)
+		require.NoError(t, cmd.ParseFlags(strings.Fields(line)))
+		require.NoError(t, o.Complete())
+		o.chooseLogs(env)
+		assert.Equal(t, omitsTail, o.Run.Undo.Apply.OmitsLogTail, line)
+	}
 }
