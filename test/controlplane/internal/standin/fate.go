@@ -149,13 +149,14 @@ func ofJob(pod *corev1.Pod) bool {
 	return owner != nil && owner.Kind == "Job"
 }
 
-// ending first reports the Pod as running and then as finished, like a real kubelet.
+// ending first reports the Pod as running and then as finished, like a real kubelet. Containers that exit at once are
+// never ready, since a test could see that moment or miss it.
 func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 	if elapsed < wish.RunFor {
 		return fate{state: stateReady, again: wish.RunFor - elapsed}
 	}
 	if pod.Status.Phase != corev1.PodRunning {
-		return fate{state: chooseBriefState(pod), again: time.Millisecond}
+		return fate{state: stateUnready, again: time.Millisecond}
 	}
 	restarted := pod.Spec.RestartPolicy == corev1.RestartPolicyAlways ||
 		pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure && wish.Fail > 0
@@ -163,16 +164,6 @@ func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 		return crashing(crashLimit, wish.Fail, elapsed-wish.RunFor)
 	}
 	return fate{state: stateEnded, exitCode: wish.Fail}
-}
-
-// chooseBriefState returns the state of containers that exit at once. They have no time to pass a readiness probe.
-func chooseBriefState(pod *corev1.Pod) state {
-	for _, container := range pod.Spec.Containers {
-		if container.ReadinessProbe != nil {
-			return stateUnready
-		}
-	}
-	return stateReady
 }
 
 // follow derives a Pod's fate from its local process.

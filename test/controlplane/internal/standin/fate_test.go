@@ -279,9 +279,8 @@ func TestAddressOf(t *testing.T) {
 	}
 }
 
-func TestPodThatFailsAtOnceNeverPassesItsProbe(t *testing.T) {
+func TestPodThatFailsAtOnceIsNeverReady(t *testing.T) {
 	pod := newPod(corev1.RestartPolicyAlways, "fail", "1")
-	pod.Spec.Containers[0].ReadinessProbe = &corev1.Probe{}
 	live(t, pod, 0)
 	if pod.Status.Phase != corev1.PodRunning || pod.Status.ContainerStatuses[0].Ready {
 		t.Errorf("got phase %s, ready %v", pod.Status.Phase, pod.Status.ContainerStatuses[0].Ready)
