@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -23,7 +25,7 @@ type rollbackOptions struct {
 }
 
 func newRollback(env *cli.Env) *cobra.Command {
-	o := &rollbackOptions{write: write.NewOptions(run.OperationRollback)}
+	o := &rollbackOptions{write: write.NewOptions(state.OperationRollback)}
 	cmd := &cobra.Command{
 		Use:     "rollback [MANIFEST] [REVISION]",
 		GroupID: groupChange,

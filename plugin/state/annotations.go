@@ -87,6 +87,9 @@ const (
 // OperationDestroy is the name of a destroy in records and revisions.
 const OperationDestroy = "destroy"
 
+// OperationRollback is the Operation of a rollback.
+const OperationRollback = "rollback"
+
 // currentFormat is the last format of docs/reference/record.md that needs a conversion.
 const currentFormat = 4
 

@@ -60,7 +60,7 @@ type Session struct {
 	// outdatedUIDs are the marks of ExpectNewUID.
 	outdatedUIDs []string
 	// dueRestarts are the marks of ExpectRestart.
-	dueRestarts map[string]int
+	dueRestarts map[string]dueRestart
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 

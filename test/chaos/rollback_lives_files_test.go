@@ -8,8 +8,8 @@ import (
 
 // release describes the chart of a shop. Its zero fields are those of a plain release.
 type release struct {
-	// image, migration, host and password are the versions of four values.
-	image, migration, host, password int
+	// image, migration, host, password and notice are the versions of five values. Only a hook has notice.
+	image, migration, host, password, notice int
 	web, db, dbKind                  string
 	hasAutoscaler, hasQuota          bool
 	// breaks is "web", "migration" or empty.
@@ -44,6 +44,14 @@ func (r release) formatPassword() string { return fmt.Sprintf("Pw%dx7Kq94mZt", r
 const lifeTemplate = `
 {apiVersion: v1, kind: ConfigMap, metadata: {name: hooked, annotations: {helm.sh/hook: "pre-install,pre-upgrade"}}, data: {host: host@HOST}}
 ---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: notice, annotations: {helm.sh/hook: "post-install,post-upgrade"}}, data: {text: notice@NOTICE}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: mail}, stringData: {token: Tk@TOKENq8Zr51vXa}}
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: mailer, annotations: {kapp.k14s.io/change-rule: upsert after upserting schema}},
+ spec: {selector: {matchLabels: {app: mailer}}, template: {metadata: {labels: {app: mailer}},
+  spec: {containers: [{name: c, image: "mailer:1", resources: {limits: {memory: 8Mi}}, @VARIABLE}]}}}}
+---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {tuning: "30", db.yaml: "release: @IMAGE\npassword: @PASSWORD\n"}}
 ---
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
@@ -60,7 +68,7 @@ const lifeTemplate = `
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: @WEB, annotations: {kapp.k14s.io/change-rule: upsert after upserting schema}},
  spec: {@REPLICAS selector: {matchLabels: {app: @WEB}}, template: {metadata: {labels: {app: @WEB}, annotations: {@CRASHES}},
   spec: {volumes: [{name: settings, configMap: {name: settings}}], containers: [{name: c, image: "web:@IMAGE", resources: {@LIMITS},
-   envFrom: [configMapRef: {name: hooked}], volumeMounts: [{name: settings, mountPath: /etc/shop}]}]}}}}
+   @VARIABLE, envFrom: [configMapRef: {name: hooked}], volumeMounts: [{name: settings, mountPath: /etc/shop}]}]}}}}
 `
 
 const autoscalerTemplate = `---
@@ -82,6 +90,8 @@ func (r release) String() string {
 	}
 	return strings.NewReplacer(
 		"@IMAGE", fmt.Sprint(r.image), "@MIGRATION", fmt.Sprint(r.migration), "@HOST", fmt.Sprint(r.host),
+		"@NOTICE", fmt.Sprint(r.notice), "@TOKEN", fmt.Sprint(r.password),
+		"@VARIABLE", "env: [{name: MAIL, valueFrom: {secretKeyRef: {name: mail, key: token}}}]",
 		"@PASSWORD", r.formatPassword(), "@WEB", r.web, "@DB", r.db, "@KIND", r.dbKind,
 		"@REPLICAS", when(!r.hasAutoscaler, "replicas: 1,"),
 		"@LIMITS", when(r.hasQuota, "limits: {memory: 8Mi}"),

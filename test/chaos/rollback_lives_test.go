@@ -1,6 +1,8 @@
 package chaos
 
 import (
+	"k8s.io/apimachinery/pkg/types"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -21,7 +23,7 @@ import (
 // TestRollbacksUndoOnlyTheRelease plays lives of a shop: releases, edits by hand, lost answers, rollbacks, undos, reverts and
 // retries. It only compares live objects with the descriptions of the releases. After each rollback or undo, and each printed
 // step, no Job has run again, both workloads serve, the database has its PVC, no old password has returned unasked, and the
-// edit stays. Exit code 0 means that the fields of the release are back.
+// edit stays. Exit code 0 means that the fields of the release are back, and that each Pod has the live token.
 //
 //nolint:tparallel // the tests of this package start their control planes in turn
 func TestRollbacksUndoOnlyTheRelease(t *testing.T) {
@@ -31,6 +33,7 @@ func TestRollbacksUndoOnlyTheRelease(t *testing.T) {
 		t.Run(fmt.Sprint("life ", i), func(t *testing.T) {
 			t.Parallel()
 			m := &life{testbed: newTestbed(t, p, fmt.Sprint("life", i)), t: t, random: rand.New(rand.NewPCG(seed, i)), good: firstRelease()}
+			m.tokens = map[types.UID]string{}
 			m.mustDeploy(m.good)
 			m.claim = m.readUID("", "persistentvolumeclaims")
 			for number := range steps / 10 {
@@ -48,12 +51,17 @@ type life struct {
 	good   release
 	// claim is the uid of the PVC.
 	claim string
+	// tokens has the value with which each Pod has started.
+	tokens map[types.UID]string
 }
 
 // promise has what a rollback or an undo must leave. job is a uid.
 type promise struct{ job, password, tuning string }
 
 func (m *life) playIncident(number int) {
+	if m.random.IntN(2) == 0 {
+		m.changeOnlyAHook(number)
+	}
 	bad := m.good.next(m.random, number)
 	isAtomic := m.random.IntN(3) == 0
 	bad.breaks = pick(m.random, []string{"web", "migration", "", ""})
@@ -80,6 +88,43 @@ func (m *life) playIncident(number int) {
 	require.Equal(m.t, fmt.Sprint("migrate:", bad.migration), readImage(m.listLive(m.t, "batch", "jobs")[0]), "a retry runs its Job")
 }
 
+// changeOnlyAHook checks that the rollback of such a release doesn't reach the one before.
+func (m *life) changeOnlyAHook(number int) {
+	m.good.notice = number
+	m.mustDeploy(m.good)
+	end := m.prepare(m.t, "rollback", m.id, "-n", m.id, "--yes").run(m.t)
+	require.Equal(m.t, 3, end.code, end.text)
+	require.NotRegexp(m.t, nextRollback, end.text)
+	m.requireRelease(m.good)
+}
+
+// undoWithKubectl is what a person on call may do first.
+func (m *life) undoWithKubectl(bad release) {
+	if bad.web == m.good.web && bad.breaks != "migration" && bad.hasQuota == m.good.hasQuota {
+		m.callTool(m.t, "kubectl", "rollout", "undo", "deployment/"+bad.web)
+		m.callTool(m.t, "kubectl", "rollout", "status", "deployment/"+bad.web, "--timeout", "60s")
+		m.checkTokens(outcome{code: 1})
+	}
+}
+
+// checkTokens gives the new Pods the live token, since a run writes it before it starts Pods.
+func (m *life) checkTokens(end outcome) {
+	live := ""
+	for _, u := range m.listLive(m.t, "", "secrets") {
+		if u.GetName() == "mail" {
+			live = fields.TextAt(u.Object, "data", "token")
+		}
+	}
+	for _, pod := range m.listLive(m.t, "", "pods") {
+		app := pod.GetLabels()["app"]
+		if pod.GetDeletionTimestamp() != nil || (app != "mailer" && !strings.HasPrefix(app, "web")) {
+			continue
+		}
+		m.tokens[pod.GetUID()] = cmp.Or(m.tokens[pod.GetUID()], live)
+		require.True(m.t, end.code != 0 || m.tokens[pod.GetUID()] == live, "Pod %s has an old token:\n%s", pod.GetName(), end.text)
+	}
+}
+
 func (m *life) undo(bad release) {
 	job := m.readUID("batch", "jobs")
 	hasNewJob := readImage(m.listLive(m.t, "batch", "jobs")[0]) != fmt.Sprint("migrate:", bad.migration) && bad.migration != m.good.migration
@@ -102,6 +147,9 @@ func (m *life) rollBack(bad release) {
 	end := m.deploy(bad)
 	require.Equal(m.t, bad.breaks != "", end.code != 0, end.text)
 	m.awaitAutoscalers()
+	if m.random.IntN(2) == 0 {
+		m.undoWithKubectl(bad)
+	}
 	m.callTool(m.t, "kubectl", "patch", "configmap", "settings", "-p", `{"data":{"tuning":"60"}}`)
 	want := promise{job: m.readUID("batch", "jobs"), password: bad.formatPassword(), tuning: "60"}
 	args := []string{"rollback", m.id, "-n", m.id}
@@ -111,6 +159,7 @@ func (m *life) rollBack(bad release) {
 	for range maxAdvisedSteps {
 		end = m.prepare(m.t, append(args, "--yes", "--timeout", "60s")...).run(m.t)
 		m.t.Logf("%s: exit code %d", args, end.code)
+		m.checkTokens(end)
 		if end.code == 0 && slices.Contains(args, "--restore-secrets") {
 			want.password = m.good.formatPassword()
 		}
@@ -164,7 +213,10 @@ func (m *life) deploy(r release, flags ...string) outcome {
 	if m.random.IntN(2) == 0 {
 		m.fault(m.t, run.agent, "resource=configmaps,name=settings,verb=patch,dry-run=false,nth=1", "--cut-after")
 	}
-	return run.run(m.t)
+	time.Sleep(time.Second) // Kubernetes stores times in seconds
+	end := run.run(m.t)
+	m.checkTokens(end)
+	return end
 }
 
 // mustDeploy overwrites the edit by hand that a rollback has left.
@@ -198,7 +250,8 @@ func (m *life) requireRelease(r release) {
 		replicas, _, _ := unstructured.NestedInt64(w.Object, "spec", "replicas")
 		require.True(m.t, replicas == 1 || r.hasAutoscaler, "%s has %d replicas", w.GetName(), replicas)
 	}
-	require.ElementsMatch(m.t, []string{fmt.Sprintf("Deployment %s web:%d", r.web, r.image), r.dbKind + " " + r.db + " db:1"}, workloads)
+	want := []string{fmt.Sprintf("Deployment %s web:%d", r.web, r.image), r.dbKind + " " + r.db + " db:1", "Deployment mailer mailer:1"}
+	require.ElementsMatch(m.t, want, workloads)
 	require.Equal(m.t, fmt.Sprint("host", r.host), m.readSetting("hooked", "host"))
 	require.Contains(m.t, m.readSetting("settings", "db.yaml"), fmt.Sprintf("release: %d\n", r.image))
 	require.Equal(m.t, r.hasQuota, len(m.listLive(m.t, "", "resourcequotas")) > 0, "the quota")

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
+
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/cause"
@@ -101,7 +103,7 @@ func (r *Set) listKeyChanges() map[object.Ref]state.KeyChanges {
 	all := map[object.Ref]state.KeyChanges{}
 	for _, rec := range r.lastRead {
 		for _, e := range rec.Entries {
-			if len(e.KeyChanges) > 0 {
+			if view.IsSetting(e.Key.Ref()) {
 				all[e.Key.Ref()] = e.KeyChanges
 			}
 		}

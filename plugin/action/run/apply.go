@@ -81,6 +81,7 @@ func (a *Apply) plan(ctx context.Context) (*ReleasePlan, error) {
 	saved := a.own.Saved
 	o.Source.FindGenerated = saved != nil
 	o.checksCreations = true
+	o.isAtomic = a.own.Atomic
 	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ func followsInterruptedApply(m plan.Manifest) bool {
 }
 
 func isApply(r history.Revision) bool {
-	return r.Operation != OperationRollback && r.Operation != state.OperationDestroy
+	return r.Operation != state.OperationRollback && r.Operation != state.OperationDestroy
 }
 
 // findInterrupted returns the interrupted runs that a failure of this one would undo too, by manifest.

@@ -10,7 +10,6 @@ import (
 func (compared *objectPlan) newRestoringPolicy() planner.Policy {
 	policy := compared.conn.undo.Plan
 	policy.Refresh = true
-	policy.RestartsStale = compared.result.Planner.RestartsStale
 	policy.RecreateRuns = compared.result.Planner.RecreateRuns
 	return policy
 }
@@ -21,7 +20,6 @@ func (compared *objectPlan) compareAgain(ctx context.Context, manifests ...plann
 	policy := compared.newRestoringPolicy()
 	policy.Rules = used.Rules
 	policy.RemoveAdded = used.RemoveAdded
-	policy.RestartsStale = nil
 	return planner.Planner{
 		Cluster:     used.Cluster,
 		Policy:      policy,

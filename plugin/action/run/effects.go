@@ -54,6 +54,7 @@ func findEffects(finder effects.Finder) effectSearch {
 // findEffects is the effectSearch of diff and apply, which write all or nothing. It also guards edits by hand.
 func (p *ReleasePlan) findEffects(ctx context.Context, selected *plan.Plan) plan.Findings {
 	finder := p.compared.newFinder()
+	finder.IsAtomic = p.inputs.options.isAtomic
 	finder.Hooks = p.files.releases().ListHookRuns(selected)
 	found := append(finder.FindInWhole(ctx, selected), effects.CheckAnnotations(selected)...)
 	if p.inputs.settings.ForceConflicts || p.files.conn.loaded.File.IsBuiltIn {

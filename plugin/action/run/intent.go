@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"k8s.io/klog/v2"
-	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
@@ -37,7 +36,8 @@ func (compared *objectPlan) newIntent(m plan.Manifest) journal.Intent {
 	}
 	it := journal.NewIntent(compared.Plan, m, record, compared.set.hasher)
 	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
-	it.Revision.Settings.RestartsStale = ptr.Deref(policy.RestartsStale, false)
+	it.Revision.Settings.RestartsStale = compared.Plan.Restarts.Scope >= plan.RestartsAll
+	it.Revision.Settings.KeepsStale = compared.Plan.Restarts.Scope == plan.RestartsOff
 	it.Revision.Settings.RanBefore = rollback.ListJobMarks(compared.Plan, m)
 	it.HasProvider = in.Authoritative
 	return it

@@ -194,15 +194,15 @@ func replaceProposal(
 
 // expectWrites tells the records which of their objects a plan restarts or creates again. It may create a deleted
 // current holder again.
-func (l locks) expectWrites(p *plan.Plan) {
+func (l locks) expectWrites(p *plan.Plan, waits bool) {
 	for _, o := range p.Objects {
 		session := l[o.Manifest]
 		mayReturn := o.Op == plan.OpDelete && o.Handover.IsCurrentHolder
 		if session != nil && (o.Op == plan.OpCreate || o.Op == plan.OpReplace || mayReturn) {
 			session.ExpectNewUID(o.Ref)
 		}
-		if session != nil && o.Restart.Count > 0 {
-			session.ExpectRestart(string(o.UID), o.Restart.Count)
+		if session != nil && o.Restart.Due > 0 {
+			session.ExpectRestart(string(o.UID), o.Restart.Due, waits && !o.Strategy.NoWait)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
@@ -94,11 +96,30 @@ func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
 	policy.FailOn = f.conn.loaded.FailOn(policy.FailOn)
 	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(file.Tazuna.Spec.RemoveAdded))
 	policy.RecreateRuns = policy.RecreateRuns || file.RecreatesRuns
-	if !file.IsBuiltIn { // packages install has neither flag
+	if !file.IsBuiltIn { // packages install lacks the flag
 		policy.FailOn = failon.Default().Then(policy.FailOn)
-		policy.RestartsStale = cmp.Or(policy.RestartsStale, new(file.Tazuna.Spec.RestartStale))
 	}
 	return policy
+}
+
+// chooseRestarts takes the value of --restart-stale, which wins over the tazuna.yaml.
+func (f *builtFiles) chooseRestarts(flag *bool) plan.Restarts {
+	file := f.conn.loaded.File
+	if file.IsBuiltIn {
+		return plan.Restarts{}
+	}
+	restarts := plan.Restarts{HasFlag: true}
+	switch chosen := cmp.Or(flag, file.Tazuna.Spec.RestartStale); {
+	case chosen == nil:
+		restarts.Scope = plan.RestartsHarmless
+	case !*chosen:
+		restarts.Scope = plan.RestartsOff
+	case flag == nil:
+		restarts.Scope = plan.RestartsAll
+	default:
+		restarts.Scope = plan.RestartsForOutside
+	}
+	return restarts
 }
 
 // explainNoPruning returns why a run with --prune must delete nothing. It is zero if the run may delete.

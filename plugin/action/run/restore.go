@@ -33,6 +33,8 @@ type restorePlanner struct {
 	rules  *rules.Config
 	hasher mask.Hasher
 	policy planner.Policy
+	// restarts is at most plan.RestartsAll, since the way back changes nothing outside.
+	restarts plan.RestartScope
 	// spare, spared and finish are for the Inputs of the planner. They may be nil.
 	spare  planner.Spare
 	spared map[object.Ref]string
@@ -55,6 +57,7 @@ type restorePlan struct {
 func (compared *objectPlan) newRestorePlanner() restorePlanner {
 	restorer := restorePlanner{rules: compared.set.rules, hasher: compared.set.newHasherForUndo(), policy: compared.newRestoringPolicy()}
 	restorer.policy.Prune = true
+	restorer.restarts = min(compared.Plan.Restarts.Scope, plan.RestartsAll)
 	return restorer
 }
 

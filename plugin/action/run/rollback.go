@@ -20,9 +20,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// OperationRollback is the Options.Operation of PlanRollback.
-const OperationRollback = "rollback"
-
 // RollbackOptions are the options that only a Rollback has.
 type RollbackOptions struct {
 	// To is the number of the revision; 0 is the last good one. It needs a single manifest.

@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // checkOneEnvironment refuses names without -e whose records belong to different environments.
@@ -47,63 +46,55 @@ func (r *Rollback) planManifests(ctx context.Context, set *manifestSet) (*revisi
 		set.remarks.Add(plan.Note(plan.TypeRollback, "manifest %s keeps its objects, because the undone runs haven't changed it", name))
 	}
 
-	var choices []*choice
+	var choices []choice
 	for _, name := range r.manifests {
-		c, err := r.startChoice(ctx, set, histories, name)
+		c, err := r.choose(ctx, set, histories, name)
 		if err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
 		choices = append(choices, c)
 	}
-	if len(choices) > 1 {
-		return r.planSeveral(ctx, set, choices)
-	}
-	p, err := choices[0].skipLive(ctx, set)
-	if err != nil {
-		return nil, fmt.Errorf("roll back manifest %s: %w", r.manifests[0], err)
-	}
-	return p, nil
-}
-
-// planSeveral only plans a manifest separately if its newest candidate may be live.
-func (r *Rollback) planSeveral(ctx context.Context, set *manifestSet, choices []*choice) (*revisionPlan, error) {
-	isOfOtherRun := func(c *choice) bool { return !c.step.From.IsSameRun(choices[0].step.From) }
-	if r.series == nil && slices.ContainsFunc(choices, isOfOtherRun) {
+	isOfOtherRun := func(c choice) bool { return !c.step.From.IsSameRun(choices[0].step.From) }
+	if r.series == nil && slices.ContainsFunc(choices[1:], isOfOtherRun) {
 		set.remarks.Add(plan.Caution(plan.TypeRollback,
 			"different runs have last changed these manifests, so their earlier revisions may never have run together"))
 	}
 	p, err := r.planChoices(ctx, set, choices)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("roll back manifest %s: %w", strings.Join(r.manifests, ", "), err)
 	}
-	unsettled := slice.Reject(choices, func(c *choice) bool { return c.isSettled(p.compared.Plan) })
-	if len(unsettled) == 0 {
-		return p, nil
-	}
-	for _, c := range unsettled {
-		if _, err := c.skipLive(ctx, set); err != nil {
-			return nil, fmt.Errorf("roll back manifest %s: %w", c.step.Manifest, err)
-		}
-	}
-	return r.planChoices(ctx, set, choices)
+	return p, r.checkWorkLeft(set, histories, p)
 }
 
-func (r *Rollback) planChoices(ctx context.Context, set *manifestSet, choices []*choice) (*revisionPlan, error) {
+// checkWorkLeft refuses to undo a good release that has left nothing to undo. The user expects a change, and only the
+// user knows whether an older release is wanted.
+func (r *Rollback) checkWorkLeft(set *manifestSet, histories rollback.Histories, p *revisionPlan) error {
+	mayBeUnfinished := func(s rollback.Step) bool { return s.From.RollbackTo > 0 || !histories[s.Manifest].HasRun(s.From) }
+	isChosen := r.own.To > 0 || r.series != nil || r.current != nil
+	if isChosen || slices.ContainsFunc(p.steps, mayBeUnfinished) || !p.restoration.IsLive(p.compared.Plan) {
+		return nil
+	}
+	return set.conn.suggestHistory(r.manifests[0], host.Refuse(
+		"nothing is left to undo: the live objects already match %s, and a rollback runs no hooks. "+
+			"To record that revision, or to choose another one, use --to", p.describeDestination()))
+}
+
+func (r *Rollback) planChoices(ctx context.Context, set *manifestSet, choices []choice) (*revisionPlan, error) {
 	var steps []rollback.Step
 	var destinations []rollback.Destination
 	for _, c := range choices {
 		steps = append(steps, c.step)
 		destinations = append(destinations, c.destination)
 	}
-	if r.series != nil {
+	if r.series != nil && len(choices) > 1 {
 		destinations = r.series.OmitMovedIn(steps, destinations)
 	}
 	checkStages := planner.CheckStages(func(*plan.Plan) []order.Stage { return r.orderStages(steps) })
 	return planSteps(ctx, set, steps, destinations, r.options.Plan, r.own, checkStages)
 }
 
-// startChoice finds the revisions that one manifest may return to.
-func (r *Rollback) startChoice(ctx context.Context, set *manifestSet, histories rollback.Histories, name string) (*choice, error) {
+// choose finds the revision that one manifest returns to.
+func (r *Rollback) choose(ctx context.Context, set *manifestSet, histories rollback.Histories, name string) (choice, error) {
 	isOpen := func(manifest string) bool { return !rollback.Timeline(histories[manifest].Revisions).IsRolledBack() }
 	own := r.own
 	switch {
@@ -112,13 +103,13 @@ func (r *Rollback) startChoice(ctx context.Context, set *manifestSet, histories 
 	case r.series != nil:
 		start, err := r.series.FindStart(name)
 		if err != nil {
-			return nil, set.conn.suggestHistory(name, host.Refuse("%w", err))
+			return choice{}, set.conn.suggestHistory(name, host.Refuse("%w", err))
 		}
 		own.To = start.Number
 	case !isOpen(name) && slices.ContainsFunc(r.manifests, isOpen): // the rollback only has to finish the others
 		own.To = rollback.Timeline(histories[name].Revisions).Current().RollbackTo
 	}
-	return newChoice(ctx, set, histories[name], r.options.Plan, own)
+	return chooseRevision(ctx, set, histories[name], r.options.Plan, own)
 }
 
 // orderStages orders the manifests as an apply does. The tazuna.yaml decides if it has a manifest, and otherwise the

@@ -145,14 +145,12 @@ func planSteps(
 	var remarks plan.Findings
 	config := set.rules.With(joinRules(steps, &remarks))
 	policy.RecreateRuns = !slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.To.Settings.RecreateRuns })
-	if slices.ContainsFunc(destinations, func(d rollback.Destination) bool { return d.Revision.Settings.RestartsStale }) {
-		policy.RestartsStale = new(true)
-	}
 	restorer := restorePlanner{
 		destination: rollback.Join(destinations),
 		rules:       &config,
 		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: set.hasher.IsKeyLost},
 		policy:      policy,
+		restarts:    chooseRestarts(steps),
 		finish:      append(finish, rollback.Annotate(steps)),
 	}
 	for _, s := range steps {
@@ -181,6 +179,17 @@ func planSteps(
 	}
 	p.compared.review.PrependFindings(remarks)
 	return p, nil
+}
+
+// chooseRestarts follows the user's last choice. Otherwise it covers as much as the runs since the destination did.
+func chooseRestarts(steps []rollback.Step) plan.RestartScope {
+	switch {
+	case slices.ContainsFunc(steps, func(s rollback.Step) bool { return s.From.Settings.KeepsStale }):
+		return plan.RestartsOff
+	case slices.ContainsFunc(steps, func(s rollback.Step) bool { return s.To.Settings.RestartsStale }):
+		return plan.RestartsAll
+	}
+	return plan.RestartsHarmless
 }
 
 // joinRules returns the rules of the earlier revisions. Values that the newest ones mask stay masked.

@@ -23,6 +23,7 @@ func (in *releaseInputs) listRules() planner.RuleList {
 		return f.explainUnprunable(ctx, in.settings.Claims, ref)
 	}
 	l := planner.ManifestRules().WithHandovers(handovers)
+	l.Restarts = f.chooseRestarts(in.options.Plan.RestartsStale)
 	l.ChecksCreations = in.options.checksCreations
 	if f.isOwnRun && !in.options.Plan.Prune {
 		l.Spare = f.conn.spareForbidden
@@ -57,6 +58,7 @@ func (p *restorePlan) listRules(restorer restorePlanner, set *manifestSet) plann
 		l.Revise = append(l.Revise, planner.ClaimRetention{}.Decide)
 	}
 	l.Admit = append(l.Admit, planner.RefuseWrites(r.CheckNeededSecrets(set.conn.readSecret)))
+	l.Restarts.Scope = restorer.restarts
 	l.Spare = restorer.spare
 	l.HoldBack = set.conn.findHeldBack // it restores what it can
 	l.Finish = append([]planner.Rule{

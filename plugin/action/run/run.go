@@ -45,6 +45,8 @@ type Options struct {
 	SecretHistory *bool
 	// checksCreations is that of planner.RuleList. It also holds for the plans with advised flags.
 	checksCreations bool
+	// isAtomic is that of ApplyOptions, also for those plans.
+	isAtomic bool
 }
 
 // Choices are the user's choices about a plan and its writes. The rules of both policies come from the files.

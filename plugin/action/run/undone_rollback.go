@@ -59,7 +59,7 @@ func mayUndoRollback(rec *state.Record, changed []*plan.Object) bool {
 }
 
 func followsRollback(rec *state.Record) bool {
-	return rec != nil && rec.LastRun.Effective().Operation == OperationRollback
+	return rec != nil && rec.LastRun.Effective().Operation == state.OperationRollback
 }
 
 // mayHaveRollback is also true if the last run has stored no revision, since that hides the length of the history.

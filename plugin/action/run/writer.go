@@ -135,7 +135,7 @@ func (w *writer) runExecutor(
 		return apply.Result{}, err
 	}
 	defer end()
-	w.held.expectWrites(p)
+	w.held.expectWrites(p, !executor.Policy.NoWait)
 	executor.Heartbeat = heartbeat
 	executor.Events = func(e apply.Event) {
 		if e.Type == apply.EventEnded && w.ended == nil {

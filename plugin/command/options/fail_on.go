@@ -20,7 +20,8 @@ const (
 func AddOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 	AddRemoveAddedFlag(cmd, o, " (default spec.removeAdded)")
 	flags.For(cmd).Var(OptionalBool{&o.RestartsStale}, "restart-stale",
-		"Restart the workloads that read a changed ConfigMap or Secret (default spec.restartStale)",
+		"Restart all workloads whose Pods have an old value of a ConfigMap or Secret. false restarts none "+
+			"(default spec.restartStale, or else only Deployments for a changed variable)",
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	AddFailOnFlag(cmd, &o.FailOn, ". The values add to spec.failOn, and to the default of apply: all warnings except restart, and older-commit. "+
 		"none turns both off")

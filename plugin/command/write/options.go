@@ -41,7 +41,7 @@ type Options struct {
 	applyCommand *cobra.Command
 }
 
-// NewOptions returns the defaults for an operation such as run.OperationRollback.
+// NewOptions returns the defaults for an operation such as state.OperationRollback.
 func NewOptions(operation string) *Options {
 	return &Options{
 		Run: run.Options{

@@ -1,6 +1,10 @@
 package apply
 
 import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/outdated"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -74,7 +78,7 @@ func (b entryBuilder) newEntry(o *plan.Object, live map[string]any) *state.Entry
 		InputKey:        b.proof(o, live),
 		Admitted:        o.Past.Admitted,
 		JobEnd:          findJobEnd(o, &u),
-		KeyChanges:      listKeyChanges(b.records[o.Manifest], b.exec.Hasher, o, &u),
+		KeyChanges:      b.listKeyChanges(o, live),
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = b.exec.Hasher.Content(o.Desired.Body)
@@ -85,4 +89,16 @@ func (b entryBuilder) newEntry(o *plan.Object, live map[string]any) *state.Entry
 		e.Hidden = b.exec.Hasher.Hidden(o.Desired.Body)
 	}
 	return e
+}
+
+// listKeyChanges returns the recorded changes of a ConfigMap or Secret, with those of this write.
+func (b entryBuilder) listKeyChanges(o *plan.Object, written map[string]any) state.KeyChanges {
+	if !view.IsSetting(o.Ref) {
+		return nil
+	}
+	write := outdated.DescribeWrite(b.records[o.Manifest], b.exec.Hasher, o, written)
+	if o.Live == nil {
+		return write.Recorded
+	}
+	return write.Recorded.With(slices.Concat(write.Unrecorded, write.Own))
 }

@@ -26,6 +26,7 @@
 //	admission  the objects of a run on which such a refusal may depend
 //	prune      the guards that keep an object from being deleted
 //	view       the cluster before and after a plan, which deletion, handover and effects ask
+//	outdated   which Pods have another value of a ConfigMap or Secret than the live one
 //	deletion   what a deletion takes along, and who still needs the object
 //	handover   moves traffic and volumes from an old workload to a new one
 //	held       names the steps that a failure holds back, and the way forward

@@ -60,6 +60,8 @@ type Object struct {
 	Similar *Object
 	// Binding is set for a live claim whose class decides whether it is ready.
 	Binding readiness.Binding
+	// KeyChanges has the earlier and the planned changes of a ConfigMap or Secret. It is nil for NoRestarts.
+	KeyChanges state.KeyChanges
 	// BlocksNothing is set for a new webhook configuration that only matches custom kinds without objects.
 	BlocksNothing bool
 

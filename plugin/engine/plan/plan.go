@@ -60,8 +60,8 @@ type Plan struct {
 	Remarks Findings
 	// FailOn names the findings that stop the run.
 	FailOn failon.List
-	// RestartsStale is the value of --restart-stale. It is nil if the command lacks that flag.
-	RestartsStale *bool
+	// Restarts says which outdated values the plan mends.
+	Restarts Restarts
 	// Rules are the rules used for planning. They may be nil.
 	Rules *rules.Config
 	// Masker is that of the run, with the secret values of the planned objects.

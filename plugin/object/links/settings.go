@@ -72,6 +72,14 @@ func FindKeysReadAtStart(pod map[string]any, references []Link, keys sets.Set[st
 	return found.Intersection(keys)
 }
 
+// ReadsAtStart reports whether FindKeysReadAtStart may find any key.
+func ReadsAtStart(pod map[string]any, references []Link) bool {
+	hasSubPath := func(mount map[string]any) bool { return fields.TextAt(mount, "subPath") != "" }
+	return slices.ContainsFunc(references, func(r Link) bool {
+		return r.Use != AsVolume || slices.ContainsFunc(IndexMounts(pod)[fields.TextAt(r.Holder, "name")], hasSubPath)
+	})
+}
+
 // FindKeysRead is like FindKeysReadAtStart, but also has the keys of volumes that are mounted whole.
 func FindKeysRead(pod map[string]any, references []Link, keys sets.Set[string]) sets.Set[string] {
 	found := FindKeysReadAtStart(pod, references, keys)

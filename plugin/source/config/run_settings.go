@@ -24,7 +24,7 @@ func (d *document) removeAdded(n *yamlio.Node, at string) {
 
 func (d *document) restartStale(n *yamlio.Node, at string) {
 	restarts := d.Bool(n, at)
-	d.setForRun(n, at, func(spec *Spec) { spec.RestartStale = restarts })
+	d.setForRun(n, at, func(spec *Spec) { spec.RestartStale = &restarts })
 }
 
 func (d *document) secretHistory(n *yamlio.Node, at string) {

@@ -64,8 +64,8 @@ type Spec struct {
 	FailOn      failon.List
 	// SecretHistory is the default of --secret-history, or nil.
 	SecretHistory *bool
-	// RestartStale is the default of --restart-stale.
-	RestartStale bool
+	// RestartStale is the default of --restart-stale. It is nil if the file lacks it.
+	RestartStale *bool
 	// KeepImages is the default of --keep-images.
 	KeepImages bool
 	// ContextMatches are regular expressions for the names of allowed contexts, in Go

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -30,6 +32,20 @@ func (h *History) HasRun(r Revision) bool {
 			!isLeftOver.Has(v.ref()) &&
 			(v.IsNeverReady || !h.hasSucceededWith(v.contentID))
 	})
+}
+
+// HaveSameRelease reports whether two revisions have the same objects and hooks. The later one may have overwritten drift,
+// or restarted Pods.
+func (h *History) HaveSameRelease(a, b Revision) bool {
+	hasSameHooks := func(x, y state.Rendering) bool {
+		if x.Hooks == nil || y.Hooks == nil {
+			return x.Inputs == y.Inputs
+		}
+		return x.Inputs == y.Inputs || sets.New(x.Hooks.Hashes...).Equal(sets.New(y.Hooks.Hashes...))
+	}
+	return countChanges(h.versions.at(runEnd(a.Number)), h.versions.at(runEnd(b.Number))) == Counts{} &&
+		sets.New(a.Leftover...).Equal(sets.New(b.Leftover...)) &&
+		slices.EqualFunc(a.Settings.Renderings, b.Settings.Renderings, hasSameHooks)
 }
 
 func (h *History) isFromFailedRun(v version) bool {
@@ -125,10 +141,13 @@ func (h *History) isRecorded(r Revision) bool {
 
 // SplitAtLastRollback returns positions in a list of revisions. left has those that the last rollback has left, the newest
 // first: the last good release, and the failed runs and rollbacks after it. A run that --atomic has undone has left nothing.
-// since has the rollback, and the good revisions after it. Both are empty without a rollback.
+// since has the rollback, and the good revisions after it. Both are empty unless the installation has had a rollback.
 func SplitAtLastRollback(all []Revision) (left, since []int) {
 	at := len(all) - 1
 	for at >= 0 && all[at].RollbackTo == 0 {
+		if all[at].Operation == state.OperationDestroy && all[at].Result != Partial {
+			return nil, nil
+		}
 		at--
 	}
 	if at < 0 {

@@ -150,6 +150,8 @@ type Settings struct {
 	RecreateRuns bool `json:"recreateRuns,omitempty"`
 	// RestartsStale is set if the run had --restart-stale. It is optional in format 5.
 	RestartsStale bool `json:"restartsStale,omitempty"`
+	// KeepsStale is set if the user had turned restarts off. It is optional in format 5.
+	KeepsStale bool `json:"keepsStale,omitempty"`
 	// IsAnnounced is set if the run marks its record as running before it writes an object. Such a run also
 	// notes which objects became ready.
 	IsAnnounced bool `json:"announced,omitempty"`

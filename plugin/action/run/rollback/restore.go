@@ -178,7 +178,9 @@ func (r *Restoration) LeaveUnwritable(_ context.Context, d *planner.Draft) (deci
 
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.
 func (r *Restoration) IsLive(p *plan.Plan) bool {
-	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.IsRemovedFromFiles() }
+	differs := func(o *plan.Object) bool {
+		return o.Op != plan.OpNone || o.IsRemovedFromFiles() || o.Ownership.IsReturned
+	}
 	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 &&
 		!slices.ContainsFunc(r.jobs, leftJob.hasOtherContent) &&
 		!slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)

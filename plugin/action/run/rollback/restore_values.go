@@ -34,8 +34,14 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 	isComparable := live.Err == nil || len(r.destination.Snapshots[ref]) > 0
 	if isComparable && (len(keys) > 0 || containsHash(body)) {
 		earlier := r.revealEarlier(e, body, live.Body)
+		if isSecret(ref) && live.Body != nil {
+			earlier = r.keepLostMarks(ref, earlier, live.Body)
+		}
 		switch {
 		case containsHash(earlier):
+		case isSecret(ref) && hasSameSecrets(earlier, live.Body, keys):
+			r.add(e.WithoutEvident(), earlier)
+			return
 		case r.destination.RestoresSecrets:
 			r.restored = append(r.restored, ref)
 			r.add(e.WithoutEvident(), earlier)
@@ -72,6 +78,36 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.keptFields[ref] = append(r.keptFields[ref], kept)
 	}
 	r.add(e.WithoutEvident(), filled)
+}
+
+// keepLostMarks gives the labels and annotations of a Secret their live values if the earlier ones are lost. A record
+// hashes those that contain one of its values, which may be an ordinary word.
+func (r *Restoration) keepLostMarks(ref object.Ref, secret, live map[string]any) map[string]any {
+	var edits []fields.Edit
+	for _, field := range []string{"labels", "annotations"} {
+		for key, value := range fields.MapAt(secret, "metadata", field) {
+			if path := fields.Path([]string{"metadata", field, key}); mask.IsKeyed(value) {
+				edits = append(edits, fields.Edit{Path: path, To: fields.Lookup(live, path)})
+			}
+		}
+	}
+	if len(edits) > 0 {
+		r.restorable[ref] = false // so the caller reads the kept values
+		r.left = append(r.left, IrreversibleChange{ref, "some labels or annotations stay, because the history has only their hashes"})
+	}
+	return fields.Apply(secret, edits)
+}
+
+// hasSameSecrets reports whether the changed keys of a Secret are files in which only plain settings differ.
+func hasSameSecrets(earlier, live map[string]any, keys []string) bool {
+	return live != nil && !slices.ContainsFunc(keys, func(key string) bool {
+		return !mask.DiffersOnlyInSettings(readSecretValue(earlier, key), readSecretValue(live, key))
+	})
+}
+
+func readSecretValue(secret map[string]any, key string) string {
+	value, _ := object.DecodeBase64(fields.TextAt(object.FoldStringData(secret), "data", key)) // the server only stores base64
+	return string(value)
 }
 
 // KeptField is a field outside a Secret that keeps its live value, because the revision has only a hash.

@@ -110,11 +110,10 @@ func (v versions) listPasswords(workload object.Ref, find func(object.Ref) map[s
 			all = append(all, listOwn(from.ref, body)...)
 			continue
 		}
-		data := fields.MapAt(object.FoldStringData(body), "data")
-		for _, key := range fields.SortedKeys(data) {
-			value, _ := object.DecodeBase64(fields.TextAt(data, key)) // the server only stores base64
+		body = object.FoldStringData(body)
+		for _, key := range fields.SortedKeys(fields.MapAt(body, "data")) {
 			if from.key == "" || from.key == key {
-				all = append(all, heldPassword{mask.Password{Name: key, Value: string(value)}, from.ref})
+				all = append(all, heldPassword{mask.Password{Name: key, Value: readSecretValue(body, key)}, from.ref})
 			}
 		}
 	}
@@ -134,7 +133,8 @@ func subtract(passwords, others []heldPassword) []heldPassword {
 		return slices.ContainsFunc(others, func(other heldPassword) bool {
 			isInside := isSecret(other.holder) && !isSecret(p.holder) && strings.Contains(other.Value, p.Value)
 			isAround := isSecret(p.holder) && !isSecret(other.holder) && strings.Contains(p.Value, other.Value)
-			return other.Value == p.Value || isInside || isAround
+			isSameFile := other.Name == p.Name && mask.DiffersOnlyInSettings(other.Value, p.Value)
+			return other.Value == p.Value || isInside || isAround || isSameFile
 		})
 	})
 }

@@ -19,7 +19,7 @@ func (h Histories) AdviseUndo(created map[object.Ref]bool, canJoin func(manifest
 	var steps []Step
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(h)) {
-		numbers, err := Timeline(h[name].Revisions).ListDestinations(h[name].HasRun)
+		numbers, err := Timeline(h[name].Revisions).ListDestinations(h[name])
 		if err != nil {
 			advice.Notes = append(advice.Notes, fmt.Sprintf("Manifest %s has no good revision to return to.", name))
 			continue

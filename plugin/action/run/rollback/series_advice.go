@@ -194,7 +194,7 @@ func (s *Series) hasChanged(manifest string, start history.Revision) bool {
 // isDefault reports whether a rollback of one manifest takes a step without --to.
 func (s *Series) isDefault(step Step) bool {
 	past := s.history(step.Manifest)
-	numbers, err := Timeline(past.Revisions).ListDestinations(past.HasRun)
+	numbers, err := Timeline(past.Revisions).ListDestinations(past)
 	return err == nil && numbers[0] == step.To.Number
 }
 

@@ -13,6 +13,12 @@ import (
 // Timeline has the revisions of a record, oldest first.
 type Timeline []history.Revision
 
+// Judge is the part of a *history.History that chooses among its revisions.
+type Judge interface {
+	HasRun(r history.Revision) bool
+	HaveSameRelease(a, b history.Revision) bool
+}
+
 // Current returns the newest revision. It is zero for an empty timeline.
 func (t Timeline) Current() history.Revision {
 	if len(t) == 0 {
@@ -27,9 +33,9 @@ func (t Timeline) IsRolledBack() bool {
 }
 
 // ListDestinations returns the revisions before the current one that have run, and that no rollback has left,
-// the newest first. If the current one hasn't run, only the last good one is a destination. A rollback that didn't
-// succeed is continued instead.
-func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers []int, err error) {
+// the newest first. If the current one hasn't run, only the last good one is a destination. Otherwise those with the same
+// release count as one with it. A rollback that didn't succeed is continued instead.
+func (t Timeline) ListDestinations(past Judge) (numbers []int, err error) {
 	current := t.Current()
 	switch {
 	case t.IsRolledBack():
@@ -40,19 +46,24 @@ func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers 
 	case len(t) < 2:
 		return nil, errors.New("it has no earlier revision")
 	}
+	repeats := 0
 	for _, r := range slices.Backward(t[:len(t)-1]) {
-		if !t.isLeft(r) && hasRun(r) {
-			numbers = append(numbers, r.Number)
+		if t.isLeft(r) || !past.HasRun(r) {
+			continue
 		}
+		if repeats == len(numbers) && past.HaveSameRelease(r, current) {
+			repeats++
+		}
+		numbers = append(numbers, r.Number)
 	}
 	switch {
 	case len(numbers) == 0:
 		return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one",
 			current.Number)
-	case !hasRun(current):
+	case !past.HasRun(current), repeats == len(numbers):
 		return numbers[:1], nil
 	}
-	return numbers, nil
+	return numbers[repeats:], nil
 }
 
 // isLeft reports whether a rollback has left a revision.

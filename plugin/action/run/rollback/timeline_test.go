@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -40,7 +41,7 @@ func TestDefaultDestination(t *testing.T) {
 		"done done done failed>1":        1,
 		"done done failed>2 failed":      2,
 	} {
-		got, err := timeline(revisions).ListDestinations(history.Revision.IsGood)
+		got, err := timeline(revisions).ListDestinations(sameReleases{})
 		require.NoError(t, err, revisions)
 		assert.Equal(t, want, got[0], revisions)
 	}
@@ -50,7 +51,7 @@ func TestDefaultDestination(t *testing.T) {
 		"failed failed done":    "use --to",
 		"done done done done>2": "revision 4 is already a rollback to revision 2: use --to",
 	} {
-		_, err := timeline(revisions).ListDestinations(history.Revision.IsGood)
+		_, err := timeline(revisions).ListDestinations(sameReleases{})
 		assert.ErrorContains(t, err, want, revisions)
 	}
 }
@@ -63,7 +64,7 @@ func TestOnlyAGoodRevisionHasFurtherDestinations(t *testing.T) {
 		"done done rolled-back": {2},
 		"done done running":     {2},
 	} {
-		got, err := timeline(revisions).ListDestinations(history.Revision.IsGood)
+		got, err := timeline(revisions).ListDestinations(sameReleases{})
 		require.NoError(t, err, revisions)
 		assert.Equal(t, want, got, revisions)
 	}
@@ -87,5 +88,32 @@ func TestFindRolledBack(t *testing.T) {
 		got, ok := timeline(c.revisions).FindRolledBack(c.files)
 		assert.Equal(t, c.want, got.Number, c)
 		assert.Equal(t, c.want > 0, ok, c)
+	}
+}
+
+// sameReleases has the revisions that count as one.
+type sameReleases []int
+
+func (sameReleases) HasRun(r history.Revision) bool { return r.IsGood() }
+
+func (s sameReleases) HaveSameRelease(a, b history.Revision) bool {
+	return slices.Contains(s, a.Number) && slices.Contains(s, b.Number)
+}
+
+func TestRevisionsOfOneReleaseCountAsOne(t *testing.T) {
+	for _, c := range []struct {
+		revisions string
+		same      sameReleases
+		want      int
+	}{
+		{"done done done", sameReleases{2, 3}, 1},
+		{"done done failed done", sameReleases{2, 4}, 1},
+		{"done done done", sameReleases{1, 3}, 2},
+		{"done done done", sameReleases{1, 2, 3}, 2},
+		{"done done failed", sameReleases{2, 3}, 2},
+	} {
+		got, err := timeline(c.revisions).ListDestinations(c.same)
+		require.NoError(t, err)
+		assert.Equal(t, c.want, got[0], "%v", c)
 	}
 }

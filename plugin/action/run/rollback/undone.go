@@ -4,6 +4,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -69,7 +72,7 @@ func (all podInputs) describe(workload object.Ref) []any {
 	if body == nil || !kinds.IsWorkload(workload) || isJob(workload) {
 		return nil
 	}
-	inputs := []any{kinds.Template(workload, body)}
+	inputs := []any{withoutReleaseMarks(workload, body)}
 	for _, from := range listSources(workload, body) {
 		values := map[string]any{}
 		for _, field := range []string{"data", "stringData", "binaryData"} {
@@ -82,4 +85,11 @@ func (all podInputs) describe(workload object.Ref) []any {
 		}
 	}
 	return inputs
+}
+
+// withoutReleaseMarks returns the Pod template without what a new version of the chart changes by itself. A checksum may
+// cover the labels of a ConfigMap, whose values are compared anyway.
+func withoutReleaseMarks(workload object.Ref, body map[string]any) map[string]any {
+	template := compare.WithoutMetadata(kinds.Template(workload, body), "labels", report.ListVersionLabels()...)
+	return compare.WithoutMetadata(template, "annotations", listChecksums(workload, body)...)
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/outdated"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -65,7 +67,7 @@ type Finder struct {
 	// NewCauseFinder is only called for a finding.
 	NewCauseFinder func() (cause.Finder, error)
 	Now            time.Time
-	// KeyChanges are those of the recorded ConfigMaps and Secrets.
+	// KeyChanges has every recorded ConfigMap and Secret, also without changes.
 	KeyChanges map[object.Ref]state.KeyChanges
 }
 
@@ -89,7 +91,7 @@ type search struct {
 	templates     map[string]*labelIndex
 	withoutPods   sets.Set[object.Ref]
 	troubled      cluster.Cache[string, []pastTrouble]
-	stale         cluster.Cache[string, []stalePod]
+	stale         cluster.Cache[string, []outdated.Reader]
 	deletedClaims cluster.Cache[string, []deletedClaim]
 
 	mu     sync.Mutex

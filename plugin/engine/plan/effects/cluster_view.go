@@ -39,10 +39,10 @@ type clusterView struct {
 	// hookRuns is Finder.Hooks. hooks has their objects, and lastingHooks those that exist after the run.
 	hookRuns            []plan.HookRun
 	hooks, lastingHooks view.Bodies
-	// comparesFiles, isPreview, isPreviewSet and helmRelease are those of the Finder.
-	isPreviewSet             func(context.Context, string) bool
-	comparesFiles, isPreview bool
-	helmRelease              helm.Key
+	// comparesFiles, isAtomic, isPreview, isPreviewSet and helmRelease are those of the Finder.
+	isPreviewSet                       func(context.Context, string) bool
+	comparesFiles, isAtomic, isPreview bool
+	helmRelease                        helm.Key
 
 	// The other fields are indexes and caches, so that no check searches the plan for each object.
 	omitted map[*plan.Object]bool
@@ -76,6 +76,7 @@ func newClusterView(f Finder, p *plan.Plan) *clusterView {
 		hooks:          plan.IndexHooks(f.Hooks),
 		lastingHooks:   plan.IndexHooks(slice.Reject(f.Hooks, func(h plan.HookRun) bool { return h.IsLost })),
 		comparesFiles:  f.ComparesFiles,
+		isAtomic:       f.IsAtomic,
 		isPreview:      f.IsPreview,
 		isPreviewSet:   f.IsPreviewSet,
 		helmRelease:    f.HelmRelease,

@@ -44,7 +44,9 @@ func combine(searches ...search) search {
 // allChecks returns the checks in the order of their output. Each has a row in package failon.
 func allChecks() []effectType {
 	return []effectType{
-		{failon.DataEffect, combine(findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters, findReplacedPasswords)},
+		{failon.DataEffect, combine(
+			findDataLoss, findUnmountedClaims, findMovedMounts, findReclaimedVolumes, findOtherWriters, findReplacedPasswords, findLastingUpgrades,
+		)},
 		{failon.SecondWriterEffect, findSecondWriters},
 		{failon.EndpointsEffect, combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
 		{failon.MissingReferenceEffect, combine(findMissingReferences, findStalledHooks)},
@@ -77,6 +79,8 @@ type Finder struct {
 	Pods *pods.Reader
 	// ComparesFiles is set if the plan has older files in place of live objects.
 	ComparesFiles bool
+	// IsAtomic is set if a failure undoes the run.
+	IsAtomic bool
 	// IsPreview is set if the plan is that of a preview.
 	IsPreview bool
 	// IsPreviewSet reports whether the ID of an ApplySet is that of a preview. It may be nil.

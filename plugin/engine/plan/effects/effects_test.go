@@ -123,15 +123,13 @@ func TestStaleConfig(t *testing.T) {
 		"subPath":           {files: config, edits: edit, others: webPod("volumeMounts: [{name: v, subPath: dir}]", volume), want: stale},
 		"other subPath":     {files: config, edits: edit, others: webPod("volumeMounts: [{name: v, subPath: B}]", volume)},
 		"restarted":         {files: config + web("Deployment", all, ""), edits: append(edit, "web-1", "web-2"), others: webPod(all, "")},
-		"reloader":          {files: config, edits: edit, others: annotated("reloader.stakater.com/auto: 'true'")},
-		"reloader by name":  {files: config, edits: edit, others: annotated("secret.reloader.stakater.com/reload: 'x,s'")},
-		"other reloader":    {files: config, edits: edit, others: annotated("configmap.reloader.stakater.com/reload: s"), want: stale},
+		"reloader":          {files: config, edits: edit, others: annotated("reloader.stakater.com/auto: 'true'"), want: stale},
 	})
 }
 
 func TestReloadIsAnnounced(t *testing.T) {
 	const config, reads = "Secret s stringData: {A: old}\n", "envFrom: [{secretRef: {name: s}}]"
-	const restarts = "info Deployment n/web restarts its Pods: a reloader watches Secret s"
+	const restarts = "info Deployment n/web may restart its Pods: a reloader watches Secret s"
 	annotated := func(annotation string) string { return "Deployment web meta: {annotations: {" + annotation + "}}" }
 	auto := annotated("reloader.stakater.com/auto: 'true'")
 	edit := func(files, others string, want ...string) scenario {

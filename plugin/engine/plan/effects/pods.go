@@ -12,17 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-// isRollingOut reports whether a live workload still has Pods of an earlier template.
-func isRollingOut(c *view.Change) bool {
-	field := "updatedReplicas"
-	if c.Is(kinds.DaemonSet) {
-		field = "updatedNumberScheduled"
-	}
-	return c.UID != "" &&
-		kinds.FindWorkload(c.Ref.GroupKind()).RollsOut &&
-		view.ReadInt(c.Before, 0, "status", field) < c.CountPodsBefore()
-}
-
 // readRollout returns the numbers of additional and of unavailable Pods that a rollout allows.
 func readRollout(c *view.Change) (surge, unavailable int) {
 	total := c.CountPodsAfter()

@@ -16,8 +16,7 @@ import (
 )
 
 func isConfigEdit(o *plan.Object) bool {
-	isConfig := o.Ref.GroupKind() == kinds.ConfigMap || o.Ref.GroupKind() == kinds.Secret
-	return isConfig && (o.Op == plan.OpUpdate || o.Op == plan.OpReplace)
+	return view.IsSetting(o.Ref) && (o.Op == plan.OpUpdate || o.Op == plan.OpReplace)
 }
 
 // findReloads announces the restarts, unless the plan restarts the workload itself.
@@ -32,7 +31,7 @@ func findReloads(ctx context.Context, cv *clusterView) (out []finding) {
 		for _, c := range configs {
 			names = append(names, c.Ref.Kind+" "+c.Ref.Name)
 		}
-		out = append(out, inform(ref, "restarts its Pods: a reloader watches %s", wording.List(names, maxNames)).causedBy(configs...))
+		out = append(out, inform(ref, "may restart its Pods: a reloader watches %s", wording.List(names, maxNames)).causedBy(configs...))
 	}
 	return out
 }

@@ -31,9 +31,9 @@ func findRestarts(ctx context.Context, cv *clusterView) (out []finding) {
 	return out
 }
 
-// withRestartReason names the settings for which --restart-stale restarts a workload.
+// withRestartReason names the settings for which the run restarts a workload.
 func (f finding) withRestartReason(r plan.Restart) finding {
-	if r.Count == 0 {
+	if r.Count == nil {
 		return f
 	}
 	var names []string
@@ -82,7 +82,7 @@ func (cv *clusterView) describeRestart(ctx context.Context, c *view.Change, serv
 		return new(warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(stopsAllPodsFirst(withOldStrategy(c))))
 	case stopsAtOnce(running, restarted, unavailable):
 		return new(warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
-	case isRollingOut(c):
+	case plan.IsRollingOut(c.Ref, c.Before):
 		return new(inform(c.Ref, "restarts up to %s: its last rollout is unfinished",
 			wording.Count(restarted, "Pod")))
 	default:

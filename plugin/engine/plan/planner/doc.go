@@ -24,7 +24,7 @@
 // An object is planned without a dry run if the run must first write other objects (complete_dry_runs.go), or add
 // its API version (new_version.go).
 //
-// An existing object is written with one server-side apply. In four cases that isn't enough, and the
+// An existing object is written with one server-side apply. In five cases that isn't enough, and the
 // plan has a patch instead:
 //
 //   - The run takes over fields of kubectl, Helm or kapp, see package takeover.
@@ -32,6 +32,7 @@
 //     whether that field is a default or drift, which can be removed.
 //   - The files and the live object repeat a variable or a port, see rule_repeated.go.
 //   - The run removes fields that people added.
+//   - The apply would lose an emptied map or list, see emptied.go.
 //
 // With [HelmRules], the same stages predict Helm instead of an apply. Its procedure (procedure.go) skips the steps
 // that only this tool has, and sends Helm's requests as dry runs (helm_upgrade*.go).

@@ -145,8 +145,7 @@ func newDraft(ctx context.Context, p *Planner) (*Draft, error) {
 			Rules:    p.Policy.Rules,
 			Masker:   p.Masker,
 			FailOn:   p.FailOn,
-
-			RestartsStale: p.RestartsStale,
+			Restarts: p.RuleList.Restarts,
 		},
 		removed: collectRemoved(ctx, p, p.Manifests),
 	}

@@ -81,7 +81,7 @@ func dryRunApply(ctx context.Context, s *subject) (result map[string]any, err er
 			Manager:    c.policy.FieldManager,
 			Validation: cluster.ValidateStrict,
 		}))
-		if turnsEmptyIntoNull(s, result, err) {
+		if losesEmptyValue(s, result, err) {
 			result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())
 		}
 	}

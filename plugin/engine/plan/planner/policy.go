@@ -42,7 +42,7 @@ type Policy struct {
 	AdoptApplied bool
 	// RemoveAdded removes the fields that people added to recorded objects. It is nil if the user hasn't chosen.
 	RemoveAdded *bool
-	// RestartsStale restarts the workloads that read a changed ConfigMap or Secret. It is nil if the user hasn't chosen.
+	// RestartsStale is nil if the user hasn't chosen. The caller turns it into RuleList.Restarts.
 	RestartsStale *bool
 	// Rules has the default and user rules of kapp's configuration. It may be nil.
 	Rules *rules.Config

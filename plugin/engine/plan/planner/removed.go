@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"context"
 	"errors"
 	"slices"
@@ -33,6 +34,8 @@ type removedEntry struct {
 	waitTimeout  time.Duration
 	// isDropped is set for an object of Input.Dropped. isPruned is also set by Policy.Prune.
 	isDropped, isPruned bool
+	// restart is owed if the workload stays after all, as after a failed run and its rollback.
+	restart plan.Restart
 	// isUIDOutdated is that of prune.Entry.
 	isUIDOutdated bool
 	// whyForgotten is set if the object stays, and leaves the record.

@@ -97,7 +97,7 @@ func TestRulesThatRewrite(t *testing.T) {
 		},
 		"a planned restart": {
 			rule: countRestarts, kind: deploymentKind, desired: "spec: {}", live: "spec: {}",
-			given: []change{func(s *subject) { s.Restart.Count = 1 }}, want: restarts + "=1",
+			given: []change{func(s *subject) { s.Restart.Count = new(1) }}, want: restarts + "=1",
 		},
 		"a key of a controller": {
 			rule: keepAddedKeys, kind: customKind, desired: "spec: {a: x}", live: "spec: {a: x, b: z}",

@@ -45,7 +45,7 @@ func (s *subject) isHandEdit(f compare.Finding) bool {
 	isOurs := len(c.ownership.Filter(f, c.ownership.IsOurs)) > 0
 	isScaled := c.autoscalerDeparted && f.Path.Equals(replicasPath())
 	isOfKilledRun := c.isOwnWrite(f) || (s.isUnrecorded && len(c.ownership.AllButUs(f)) == 0)
-	if judge(f, c.ownership) != plan.VerdictDrift || f.Order || isOurs || isScaled || isOfKilledRun {
+	if judge(f, c.ownership) != plan.VerdictDrift || f.Order || f.Guessed || isOurs || isScaled || isOfKilledRun {
 		return false
 	}
 	if s.Ref.GroupKind() == kinds.Secret {

@@ -45,6 +45,8 @@ type RuleList struct {
 	IsAdopted func(compare.Author) bool
 	// ReadStrategy reads the annotations of an object. An error fails only that object.
 	ReadStrategy func(body map[string]any) (rules.Strategy, error)
+	// Restarts says for which outdated values the plan restarts workloads.
+	Restarts plan.Restarts
 	// ChecksCreations asks the server about the new objects, if the run also changes existing ones.
 	ChecksCreations bool
 
@@ -60,7 +62,7 @@ func ManifestRules() RuleList {
 		prepare: []objectRule{
 			keepKappLabels,                 // selectors and templates keep kapp's labels
 			repeatedItems{}.dropInExisting, // a container names a variable or a port twice
-			countRestarts,                  // the files lack the count of --restart-stale
+			countRestarts,                  // the files lack the count of restarts
 			applyRebaseRules,               // the user's rules remove fields, or leave them to the cluster
 			leaveReplicas,                  // an autoscaler decides spec.replicas
 			leaveExpandedSize,              // a PVC can't shrink

@@ -8,9 +8,12 @@ import (
 var (
 	checksumKey   = regexp.MustCompile(`(?i)checksum|(config|secret).*(hash|sha)`)
 	checksumValue = regexp.MustCompile(`^[0-9a-f]{32,128}$`)
-	// versionLabels change on nearly every object of a new release.
-	versionLabels = []string{"app.kubernetes.io/version", "helm.sh/chart", "chart", "version"}
 )
+
+// ListVersionLabels returns the labels that change on nearly every object of a new release.
+func ListVersionLabels() []string {
+	return []string{"app.kubernetes.io/version", "helm.sh/chart", "chart", "version"}
+}
 
 // IsChecksum reports whether a change replaces one checksum in an annotation with another.
 func (c Change) IsChecksum() bool {
@@ -29,5 +32,5 @@ func (c Change) IsVersionLabel() bool {
 		return false
 	}
 	isMetadata := c.Path[n-3].Name == "metadata" || c.Path[n-3].Name == "podMetadata"
-	return isMetadata && c.Path[n-2].Name == "labels" && slices.Contains(versionLabels, c.Path[n-1].Name)
+	return isMetadata && c.Path[n-2].Name == "labels" && slices.Contains(ListVersionLabels(), c.Path[n-1].Name)
 }

@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -28,7 +32,11 @@ type risk struct {
 func (r *Plan) WithRisks() *Plan {
 	var notes plan.Findings
 	for _, o := range r.WithHooks() {
-		notes.Add(o.describeRisks(o.listRisks())...)
+		risks := o.listRisks()
+		if r.Operation == state.OperationRollback && !o.mayHaveData() { // a lower version is its purpose
+			risks = slice.Reject(risks, func(found risk) bool { return found.kind == plan.RiskLowerVersion })
+		}
+		notes.Add(o.describeRisks(risks)...)
 	}
 	if len(notes) == 0 {
 		return r
@@ -36,6 +44,16 @@ func (r *Plan) WithRisks() *Plan {
 	out := *r
 	out.SetRemarks(slices.Concat(r.Remarks, notes))
 	return &out
+}
+
+// mayHaveData reports whether an object is a workload with a PVC, or a custom resource.
+func (o Object) mayHaveData() bool {
+	ref := o.ref()
+	return !kinds.IsBuiltIn(ref.Group) || len(kinds.ListClaimUses(ref, o.After)) > 0
+}
+
+func (o Object) ref() object.Ref {
+	return object.Ref{Group: schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
 // listRisks only names the privileges of a first installation, since all of it is new.
@@ -87,7 +105,6 @@ func (o Object) describeRisks(risks []risk) (notes plan.Findings) {
 			names[key] = append(names[key], r.name)
 		}
 	}
-	ref := object.Ref{Group: schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 	for _, r := range order {
 		text := r.format
 		if r.format == lostFieldsFormat && len(names[r]) > 1 { // the names of a schema are long
@@ -95,7 +112,7 @@ func (o Object) describeRisks(risks []risk) (notes plan.Findings) {
 		} else if len(names[r]) > 0 {
 			text = strings.Replace(text, "%s", wording.List(names[r], maxRiskNames), 1)
 		}
-		note := plan.Finding{Type: plan.TypeRisk, Severity: plan.SeverityInfo, Risk: r.kind}.In(o.Manifest).About(ref)
+		note := plan.Finding{Type: plan.TypeRisk, Severity: plan.SeverityInfo, Risk: r.kind}.In(o.Manifest).About(o.ref())
 		note.SetPredicate(text)
 		notes.Add(note)
 	}

@@ -57,12 +57,18 @@ func parseNumbers(version string) []int {
 // maxMajorVersion keeps a new year in a tag such as 2027.1.0 from counting.
 const maxMajorVersion = 999
 
-// raisesMajorVersion compares two tags of the form X.Y.Z.
 func (c Change) raisesMajorVersion() bool {
-	before, after, isMove := c.ReadTagMove()
+	before, after, _ := c.Texts()
+	return c.IsImage() && RaisesMajorVersion(before, after)
+}
+
+// RaisesMajorVersion compares two images of one repository, with tags of the form X.Y.Z.
+func RaisesMajorVersion(oldImage, newImage string) bool {
+	before := parseImage(oldImage)
+	after := parseImage(newImage)
 	old := tagVersionPattern.FindStringSubmatch(before.Tag)
 	next := tagVersionPattern.FindStringSubmatch(after.Tag)
-	if !isMove || old == nil || next == nil {
+	if before.Repository != after.Repository || old == nil || next == nil {
 		return false
 	}
 	oldNumbers := parseNumbers(old[2])

@@ -101,7 +101,8 @@ func (v *View) ListSettingUsers(ctx context.Context, namespace string, counted C
 
 func isUpdate(o *plan.Object) bool { return o != nil && o.Op == plan.OpUpdate }
 
-func isSetting(ref object.Ref) bool {
+// IsSetting reports whether an object is a ConfigMap or a Secret.
+func IsSetting(ref object.Ref) bool {
 	return ref.GroupKind() == kinds.ConfigMap || ref.GroupKind() == kinds.Secret
 }
 
@@ -118,7 +119,7 @@ func (v *View) listChangedSettings(namespace string) []string {
 // FindUsers returns the Pods that refer to an object.
 func (v *View) FindUsers(ctx context.Context, used object.Ref, counted Counted) ([]User, error) {
 	key := newListKey(kinds.Pod, used.Namespace)
-	key.isOfSettings = isSetting(used) && isUpdate(v.changed()[used])
+	key.isOfSettings = IsSetting(used) && isUpdate(v.changed()[used])
 	index, err := v.indexList(ctx, key, counted)
 	return index.byUsed()[used], err
 }
