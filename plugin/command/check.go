@@ -175,7 +175,6 @@ func (o *checkOptions) fixNames(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf("--fix needs a tazuna.yaml, but %s isn't one", path)
 	}
 	load := config.LoadOptions{
-		Version:     env.Version,
 		Environment: o.source.Environment,
 		Types:       builder.ConfigTypes(),
 	}

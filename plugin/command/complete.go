@@ -259,7 +259,6 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 	}
 	environment, _ := cmd.Flags().GetString("environment") // "" if the command has no such flag
 	file, err := config.Load(path, config.LoadOptions{
-		Version:     c.env.Version,
 		Environment: environment,
 		Lenient:     true,
 		Types:       builder.ConfigTypes(),

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/Masterminds/semver/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
@@ -27,15 +26,11 @@ import (
 // schemaAddress is the URL of the schema of tazuna.yaml, for editors.
 const schemaAddress = "https://raw.githubusercontent.com/kubectl-tazuna/kubectl-tazuna/main/docs/schemas/tazuna.v1.json"
 
-// skeleton is the initial tazuna.yaml. Its parameters are the URL of the schema, the
-// version of the tool and the project name.
+// skeleton is the initial tazuna.yaml. Its parameters are the URL of the schema and the project name.
 const skeleton = `# yaml-language-server: $schema=%s
 apiVersion: tazuna.pepabo.com/v1
 kind: Tazuna
 spec:
-  # An older kubectl-tazuna refuses this file.
-  minimumSupportedTazunaVersion: %q
-
   # Labels this file's records in the cluster, so that records of other files
   # aren't mistaken for manifests that were removed from this file.
   project: %s
@@ -122,7 +117,7 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return fmt.Errorf("look for manifests in %s: %w", filepath.Dir(o.file), err)
 	}
-	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), guessProject(o.file))
+	head := fmt.Sprintf(skeleton, schemaAddress, guessProject(o.file))
 	if err := writeNewFile(o.file, head+withoutEnvironments+listManifests(found, false), o.force); err != nil {
 		return err
 	}
@@ -253,14 +248,4 @@ func guessProject(file string) string {
 		return "tazuna"
 	}
 	return name
-}
-
-// minimumVersion returns the minimum version for the file. If this program's version isn't a
-// semantic version, it returns 0.0.0.
-func minimumVersion(version string) string {
-	v, err := semver.NewVersion(version)
-	if err != nil {
-		return "0.0.0"
-	}
-	return v.String()
 }

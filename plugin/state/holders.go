@@ -1,6 +1,7 @@
 package state
 
 import (
+	"k8s.io/klog/v2"
 	"context"
 	"fmt"
 	"slices"
@@ -62,6 +63,9 @@ func (s *Store) parseGroup(ctx context.Context, name string, parts []*unstructur
 	shards := make([]*shard, len(parts))
 	for i, u := range parts {
 		shards[i] = readShard(i, u)
+		if err := s.convertOriginal(ctx, name, shards[i]); err != nil { // its entries count as damaged, and stop no other manifest
+			klog.V(2).InfoS("a record can't be converted", "error", err)
+		}
 	}
 	d, damaged := newDraft(name, shards)
 	whole := newRecord(d, damaged)

@@ -62,6 +62,9 @@ func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, erro
 		return nil, err
 	}
 	shards := []*shard{readShard(0, first)}
+	if err := s.convertOriginal(ctx, manifest, shards[0]); err != nil {
+		return nil, err
+	}
 	for i := 1; i < count; i++ {
 		next := newShard(manifest, i)
 		u, err := s.Client.Get(ctx, configMaps(), s.RecordNamespace.String(), next.name)

@@ -17,7 +17,8 @@ import (
 // Store reads and writes the records of one cluster.
 type Store struct {
 	Client Client
-	// RecordNamespace is the namespace of the records. FindMapping may only be nil for the default one.
+	// RecordNamespace is the namespace of the records. FindMapping is needed for another one than the default,
+	// and for a record of the original tool.
 	RecordNamespace RecordNamespace
 	FindMapping     func(ctx context.Context, kind schema.GroupKind, version string) (cluster.Mapping, error)
 	// IsPreview reports whether an environment is declared by a pattern. It may be nil.

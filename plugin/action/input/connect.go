@@ -50,12 +50,15 @@ func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error
 	if err := l.File.CheckContext(name); err != nil {
 		return &host.Error{Ending: host.Refused, Err: err}
 	}
+	if err := l.File.CheckServer(client.Context().Server); err != nil {
+		return &host.Error{Ending: host.Refused, Err: err}
+	}
 	flag := client.OverridingFlag()
 	if flag != "" && l.File.HasContextGuard() {
 		return host.Refuse("%s: %s overrides the cluster of context %q, "+
 			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, name)
 	}
-	if l.File.Environment.Cluster == "" {
+	if len(l.File.ListClusterUIDs()) == 0 {
 		return nil
 	}
 	uid, err := client.ClusterUID(ctx)

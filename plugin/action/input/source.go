@@ -317,7 +317,6 @@ func (loader *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 func (loader *Loader) LoadOptions(s Source) config.LoadOptions {
 	options := config.LoadOptions{
 		Files:       s.revision,
-		Version:     loader.Version,
 		Environment: s.Environment,
 		Lenient:     s.Lenient,
 		Types:       builder.ConfigTypes(),

@@ -119,7 +119,11 @@ func hasArgoSources(part, spec map[string]any) bool {
 	if len(fields.MapsAt(spec, "sources")) > 0 {
 		key = "sources"
 	}
-	return spec[key] == nil || object.Equal(kinds.WithoutArgoDefaults(part[key], nil), kinds.WithoutArgoDefaults(spec[key], nil))
+	// Argo CD writes its status with a merge patch, which drops the nulls of valuesObject.
+	read := func(from map[string]any) any {
+		return kinds.WithoutArgoDefaults(object.DropNulls(map[string]any{key: from[key]}, nil)[key], nil)
+	}
+	return spec[key] == nil || object.Equal(read(part), read(spec))
 }
 
 // hasArgoRevisions is false if a branch has moved since an operation.

@@ -6,7 +6,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -57,7 +56,7 @@ func JudgePods(workload *unstructured.Unstructured, all []Pod) []Trouble {
 func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 	kind := kinds.FindWorkload(workload.GroupVersionKind().GroupKind())
 	isDeleted := pod.GetDeletionTimestamp() != nil
-	isRecreated := object.Field(workload.Object, "spec", "strategy", "type") == "Recreate"
+	isRecreated := kinds.IsRecreated(workload.Object)
 	// Such a Deployment only raises its revision after the old Pods are gone, so they may pass for new ones.
 	isReplaced := pod.Age == Old || counts(workload)("updatedReplicas") == 0
 	switch {
@@ -83,7 +82,7 @@ func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 		t.rank = rankReplaced
 	case pod.Age == Old:
 		t.rank = rankOld
-		t.NeedsDeletion = kind.KeepsBrokenPods || onDelete(workload)
+		t.NeedsDeletion = (kind.KeepsBrokenPods && !isRecreated) || onDelete(workload)
 	}
 	return t
 }

@@ -286,6 +286,20 @@ func TestApplicationIsJudgedByItsCurrentSource(t *testing.T) {
 	}
 }
 
+func TestApplicationIsReadyAlthoughItsStatusLacksNulls(t *testing.T) {
+	for compared, want := range map[string]string{
+		"{valuesObject: {a: 1}}":                 "ready",
+		"{valuesObject: {a: 1, probe: null}}":    "ready",
+		"{valuesObject: {a: 1, probe: {b: 2}}}":  "waits",
+		"{valuesObject: {a: 1}, newFlag: true}":  "waits",
+		"{valuesObject: {a: 1}, enabled: false}": "waits",
+	} {
+		live := newCustom(t, "Application.argoproj.io", "spec: {source: {helm: {valuesObject: {a: 1, probe: null}, newFlag: false}}}, "+
+			"status: {health: {status: Healthy}, sync: {status: Synced, comparedTo: {source: {helm: "+compared+"}}}}")
+		assert.Equal(t, want, summarizeVerdict(Judge{}.Decide(live)), compared)
+	}
+}
+
 func TestRuleOfTheUserWinsOverTheTable(t *testing.T) {
 	own := ruleSet(t, `waitRules:
 - resourceMatchers: [apiGroupKindMatcher: {apiGroup: argoproj.io, kind: Rollout}]

@@ -37,13 +37,8 @@ func ListArgoResources(application map[string]any) (all []object.Ref) {
 	return all
 }
 
-var (
-	// argoSwitches are off if they are missing. Others, such as enabled, are on by default.
-	argoSwitches = strings.Fields(`allowEmpty code forceCommonAnnotations forceCommonLabels forceString ignoreMissingValueFiles
-		passCredentials prune recurse selfHeal skipCrds skipSchemaValidation skipTests`)
-	// argoOptions mean nothing if they are empty. Others, such as automated, do.
-	argoOptions = strings.Fields(`directory helm jsonnet kustomize syncPolicy`)
-)
+// argoOptions mean nothing if they are empty. Others, such as automated, do.
+var argoOptions = strings.Fields(`directory helm jsonnet kustomize syncPolicy`)
 
 // WithoutArgoDefaults returns a part of an Application's spec without the defaults that the same part of live lacks.
 // Argo CD removes them when it writes an Application. live may be nil.
@@ -79,7 +74,7 @@ func WithoutArgoDefaults(value, live any) any {
 func isArgoDefault(key string, value any) bool {
 	switch value := value.(type) {
 	case bool:
-		return !value && slices.Contains(argoSwitches, key)
+		return !value && key != "enabled" // the only switch that is on by default
 	case int64:
 		return value == 0 && key == "limit" // of retries
 	case string:

@@ -161,7 +161,7 @@ func ListWrittenClaims(ref object.Ref, body map[string]any) (claims []object.Ref
 
 // IsRecreated reports whether the author of a workload has said that it can't run twice.
 func IsRecreated(workload map[string]any) bool {
-	return fields.TextAt(workload, "spec", "strategy", "type") == "Recreate"
+	return ReadStrategy(workload)["type"] == "Recreate"
 }
 
 // CountReplicas returns the number of Pods that a workload wants. It is 1 for a DaemonSet, and 0 for nil.

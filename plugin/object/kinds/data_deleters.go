@@ -34,7 +34,7 @@ type DataDeleter struct {
 	Claims []object.Ref
 }
 
-// FindDataDeleter returns the controller that may delete data together with a live object.
+// FindDataDeleter returns the controller that may delete data together with a live object. It only reads that object.
 func FindDataDeleter(live map[string]any) (deleter DataDeleter, found bool) {
 	kind := object.RefOf(live).GroupKind()
 	finalizers := (&unstructured.Unstructured{Object: live}).GetFinalizers()
@@ -46,9 +46,6 @@ func FindDataDeleter(live map[string]any) (deleter DataDeleter, found bool) {
 	case kind == ArgoApplication:
 		const action = "Argo CD delete the objects that it installed"
 		return DataDeleter{action, "first remove its finalizer " + argoFinalizer, listArgoClaims(live)}, slices.ContainsFunc(finalizers, isArgoFinalizer)
-	case kind == ArgoApplicationSet:
-		const action = "Argo CD delete the objects of its Applications"
-		return DataDeleter{action, "first apply spec.syncPolicy.preserveResourcesOnDeletion: true, without a finalizer in the template", nil}, deletesApplicationResources(live)
 	case kind == zalandoPostgres:
 		return DataDeleter{"its operator delete the PVCs of the database", "leave it in the cluster", nil}, true
 	}
@@ -56,7 +53,22 @@ func FindDataDeleter(live map[string]any) (deleter DataDeleter, found bool) {
 	if i < 0 {
 		return DataDeleter{}, false
 	}
-	return DataDeleter{"its operator delete its PVCs", "first remove its finalizer " + finalizers[i], nil}, true
+	return NewOperatorDeleter(finalizers[i], nil), true
+}
+
+// NewOperatorDeleter describes an operator that may delete PVCs while it handles its finalizer.
+func NewOperatorDeleter(finalizer string, claims []object.Ref) DataDeleter {
+	return DataDeleter{"its operator delete its PVCs", "first remove its finalizer " + finalizer, claims}
+}
+
+// NewApplicationSetDeleter describes an ApplicationSet whose Applications have the cascading finalizer.
+func NewApplicationSetDeleter(claims []object.Ref) DataDeleter {
+	return DataDeleter{
+		Action: "Argo CD delete the objects of its Applications",
+		HowToKeep: "first apply spec.syncPolicy.preserveResourcesOnDeletion: true, and remove the finalizer " + argoFinalizer +
+			" from its template and its Applications",
+		Claims: claims,
+	}
 }
 
 func deletesInventory(flux map[string]any) bool {
@@ -94,11 +106,4 @@ func listArgoClaims(application map[string]any) (claims []object.Ref) {
 		}
 	}
 	return claims
-}
-
-// deletesApplicationResources reports whether the Applications of an ApplicationSet get the cascading finalizer.
-func deletesApplicationResources(set map[string]any) bool {
-	template := &unstructured.Unstructured{Object: fields.MapAt(set, "spec", "template")}
-	return object.Field(set, "spec", "syncPolicy", "preserveResourcesOnDeletion") != true ||
-		slices.ContainsFunc(template.GetFinalizers(), isArgoFinalizer)
 }

@@ -40,25 +40,21 @@ func TestInventoryClaimsAreThoseOfTheCoreGroup(t *testing.T) {
 }
 
 func TestOperatorsThatDeleteData(t *testing.T) {
-	preserving := map[string]any{"syncPolicy": map[string]any{"preserveResourcesOnDeletion": true}}
 	for name, c := range map[string]struct {
 		apiVersion, kind, finalizer string
-		spec                        map[string]any
 		want                        bool
 	}{
-		"Percona":                       {"pxc.percona.com/v1", "PerconaXtraDBCluster", "percona.com/delete-pxc-pvc", nil, true},
-		"Percona without its finalizer": {"pxc.percona.com/v1", "PerconaXtraDBCluster", "percona.com/delete-pxc-pods-in-order", nil, false},
-		"a word that only contains pvc": {"example.com/v1", "Network", "example.com/ipvc6", nil, false},
-		"the protection of a PVC":       {"v1", "PersistentVolumeClaim", "kubernetes.io/pvc-protection", nil, false},
-		"Zalando":                       {"acid.zalan.do/v1", "postgresql", "", nil, true},
-		"a cascading Application":       {"argoproj.io/v1alpha1", "Application", argoFinalizer + "/background", nil, true},
-		"another Application":           {"argoproj.io/v1alpha1", "Application", "", nil, false},
-		"a project":                     {"argoproj.io/v1alpha1", "AppProject", argoFinalizer, nil, false},
-		"an ApplicationSet":             {"argoproj.io/v1alpha1", "ApplicationSet", "", nil, true},
-		"a preserving ApplicationSet":   {"argoproj.io/v1alpha1", "ApplicationSet", "", preserving, false},
+		"Percona":                       {"pxc.percona.com/v1", "PerconaXtraDBCluster", "percona.com/delete-pxc-pvc", true},
+		"Percona without its finalizer": {"pxc.percona.com/v1", "PerconaXtraDBCluster", "percona.com/delete-pxc-pods-in-order", false},
+		"a word that only contains pvc": {"example.com/v1", "Network", "example.com/ipvc6", false},
+		"the protection of a PVC":       {"v1", "PersistentVolumeClaim", "kubernetes.io/pvc-protection", false},
+		"Zalando":                       {"acid.zalan.do/v1", "postgresql", "", true},
+		"a cascading Application":       {"argoproj.io/v1alpha1", "Application", argoFinalizer + "/background", true},
+		"another Application":           {"argoproj.io/v1alpha1", "Application", "", false},
+		"a project":                     {"argoproj.io/v1alpha1", "AppProject", argoFinalizer, false},
 	} {
 		metadata := map[string]any{"finalizers": []any{c.finalizer}}
-		_, found := FindDataDeleter(map[string]any{"apiVersion": c.apiVersion, "kind": c.kind, "metadata": metadata, "spec": c.spec})
+		_, found := FindDataDeleter(map[string]any{"apiVersion": c.apiVersion, "kind": c.kind, "metadata": metadata})
 		assert.Equal(t, c.want, found, name)
 	}
 }

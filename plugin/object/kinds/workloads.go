@@ -22,6 +22,8 @@ type Workload struct {
 	Ends bool
 	// RollsOut is set if a changed template replaces the Pods.
 	RollsOut bool
+	// Strategy is the key in spec that says how that happens.
+	Strategy string
 	// ReplacesInPlace is set if a new Pod only starts after the old one was deleted.
 	ReplacesInPlace bool
 	// KeepsBrokenPods is set if an old Pod that isn't ready stops the rollout.
@@ -57,6 +59,7 @@ var workloads = map[schema.GroupKind]Workload{
 		Template:      specTemplate,
 		HasSelector:   true,
 		RollsOut:      true,
+		Strategy: "strategy",
 		Child:         ReplicaSet.WithVersion("v1"),
 		HashLabel:     "pod-template-hash",
 		Revision:      annotation("deployment.kubernetes.io/revision"),
@@ -66,6 +69,7 @@ var workloads = map[schema.GroupKind]Workload{
 		Template:        specTemplate,
 		HasSelector:     true,
 		RollsOut:        true,
+		Strategy: "updateStrategy",
 		ReplacesInPlace: true,
 		KeepsBrokenPods: true,
 		Revision:        []string{"status", "updateRevision"},
@@ -75,6 +79,7 @@ var workloads = map[schema.GroupKind]Workload{
 		Template:        specTemplate,
 		HasSelector:     true,
 		RollsOut:        true,
+		Strategy: "updateStrategy",
 		ReplacesInPlace: true,
 		Revision:        annotation("deprecated.daemonset.template.generation"),
 		ChildRevision:   label("pod-template-generation"),
@@ -83,6 +88,7 @@ var workloads = map[schema.GroupKind]Workload{
 		Template:      specTemplate,
 		HasSelector:   true,
 		RollsOut:      true,
+		Strategy: "strategy",
 		IsPromoted:    true,
 		Child:         ReplicaSet.WithVersion("v1"),
 		HashLabel:     "rollouts-pod-template-hash",
@@ -97,6 +103,11 @@ func label(key string) []string { return []string{"metadata", "labels", key} }
 
 // FindWorkload returns the facts about a kind. They are zero if the kind doesn't run Pods.
 func FindWorkload(kind schema.GroupKind) Workload { return workloads[kind] }
+
+// ReadStrategy returns the strategy of a workload's rollouts, or nil.
+func ReadStrategy(workload map[string]any) map[string]any {
+	return fields.MapAt(workload, "spec", workloads[object.RefOf(workload).GroupKind()].Strategy)
+}
 
 // IsWorkload reports whether an object is a Pod, or of a known kind with a Pod template.
 func IsWorkload(ref object.Ref) bool {

@@ -41,15 +41,17 @@ var (
 	resourceClaim         = inGroup(resourceGroup, "ResourceClaim")
 	resourceClaimTemplate = inGroup(resourceGroup, "ResourceClaimTemplate")
 	storageClass          = inGroup("storage.k8s.io", "StorageClass")
+	attributesClass = inGroup("storage.k8s.io", "VolumeAttributesClass")
 	ingressClass          = inGroup(networking, "IngressClass")
 	gatewayClass          = inGroup(gatewayAPI, "GatewayClass")
 	webhooks              = kinds.ListWebhookConfigurations()
 	apiService            = inGroup("apiregistration.k8s.io", "APIService")
 	definition            = []schema.GroupKind{kinds.CustomResourceDefinition}
 
-	clusterScoped = slices.Concat(priorityClass, runtimeClass, storageClass, ingressClass, gatewayClass, webhooks, apiService, definition,
-		inGroup(rbac, "ClusterRole", "ClusterRoleBinding"))
-	keptKinds = slices.Concat(configMap, secret, claim, account, priorityClass, runtimeClass, resourceClaim, resourceClaimTemplate)
+	clusterScoped = slices.Concat(priorityClass, runtimeClass, storageClass, attributesClass, ingressClass, gatewayClass, webhooks, apiService,
+		definition, inGroup(rbac, "ClusterRole", "ClusterRoleBinding"))
+	keptKinds = slices.Concat(configMap, secret, claim, account, priorityClass, runtimeClass, resourceClaim, resourceClaimTemplate,
+		attributesClass)
 )
 
 // listPodRows returns the links that Pods need to start.
@@ -103,6 +105,14 @@ func listPodRows() []*Row {
 		{From: account, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret", MayDangle: true},
 		{From: rollout, Path: "spec.workloadRef", To: inGroup("apps", "Deployment", "ReplicaSet"), NameAt: "name", Purpose: "its template"},
 		{From: claim, Path: "spec", To: storageClass, NameAt: "storageClassName", Purpose: "its class", MayDangle: true},
+		{From: claim, Path: "spec", To: attributesClass, NameAt: "volumeAttributesClassName", Purpose: "its attributes"},
+		{
+			From:    statefulSet,
+			Path:    "spec.volumeClaimTemplates.spec",
+			To:      attributesClass,
+			NameAt:  "volumeAttributesClassName",
+			Purpose: "the attributes of new PVCs",
+		},
 		{
 			From:      statefulSet,
 			Path:      "spec.volumeClaimTemplates.spec",

@@ -89,8 +89,6 @@ func TestReadReportsIgnoredParts(t *testing.T) {
 		"changelog": {
 			map[string]string{"changelog.yaml": "feature: x\nnews: [a]\nfixes: 1", "templates/a.yaml": ""},
 			[]string{
-				`changelog.yaml:1: warning: unknown field "feature"; did you mean "features"?`,
-				`changelog.yaml:2: warning: unknown field "news", which the platform ignores`,
 				"changelog.yaml:3: warning: fixes: wanted a list, found a number",
 			},
 		},

@@ -16,9 +16,10 @@ func ParseChangelog(data []byte, file string) (c Changelog, findings []yamlio.Fi
 	if value == nil {
 		return Changelog{}, r.findings()
 	}
-	r.mapping(value, "", false, []yamlio.Field{
+	r.Unknown = func(*yamlio.Node, string, []string) {} // Deckhouse allows any section
+	r.Mapping(value, "", []yamlio.Field{
 		{Key: "features", Read: func(v *yamlio.Node, at string) { c.Features = r.FilledTexts(v, at) }},
 		{Key: "fixes", Read: func(v *yamlio.Node, at string) { c.Fixes = r.FilledTexts(v, at) }},
-	})
+	}...)
 	return c, r.findings()
 }

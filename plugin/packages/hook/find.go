@@ -1,7 +1,6 @@
 package hook
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/inputfile"
 )
 
 // hooksDir is the directory of hooks in a bundle.
@@ -28,20 +26,8 @@ type candidate struct {
 	script bool   // begins with #!
 }
 
-// mayBatch reports whether the program could be a batch binary: a compiled program without a
-// file extension. Load asks no script for "hook list", because a script that reads only its first
-// argument would run the hook instead of answering.
+// mayBatch reports whether the program could be a batch binary: a compiled program without a file extension.
 func (c candidate) mayBatch() bool { return !c.script && path.Ext(c.file) == "" }
-
-// mayAnswerHookConfig reports whether a program that didn't answer --config gets "hook config". A script
-// that mentions --config is a broken shell hook, which would run the hook instead of answering.
-func (c candidate) mayAnswerHookConfig() bool {
-	if path.Ext(c.file) != "" || !c.script {
-		return c.mayBatch()
-	}
-	text, err := inputfile.Read(c.path)
-	return err == nil && !bytes.Contains(text, []byte("--config")) && !bytes.Contains(text, []byte("__config__"))
-}
 
 // finder walks the hooks directory and collects programs, skipped files and failures.
 type finder struct {

@@ -117,11 +117,21 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	return set, nil
 }
 
-// detectProtocol adds the hooks of a program to the set. It tries three questions, until the program answers one:
+// detectProtocol adds the hooks of a program to the set. Unless a script shows Deckhouse's protocol, it tries three questions:
 // "hook list" of module-sdk, "--config" of a shell hook, and "hook config" alone.
 func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error {
 	if err := checkInterpreter(c.path, l.Env); err != nil {
 		return err
+	}
+	var text scriptText
+	if c.script {
+		var err error
+		if text, err = readScript(c.file, c.path); err != nil {
+			return err
+		}
+	}
+	if text.isBatch {
+		return l.askBatch(ctx, c, unlisted, set)
 	}
 	var listErr error
 	if c.mayBatch() {
@@ -132,7 +142,7 @@ func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error
 		listErr = err
 	}
 	shellErr := l.askShell(ctx, c, listErr, set)
-	if shellErr == nil || !c.mayAnswerHookConfig() {
+	if shellErr == nil || (!c.mayBatch() && !text.mayBeBatch) {
 		return shellErr
 	}
 	batchErr := l.askBatch(ctx, c, unlisted, set)
@@ -198,13 +208,23 @@ func (l Loader) FindUnlisted(ctx context.Context, set *Set) []string {
 	}
 	var files []string
 	for file, path := range paths {
-		count, err := l.list(ctx, candidate{file: file, path: path})
-		if err != nil || count == 0 {
+		if !l.isListed(ctx, candidate{file: file, path: path}) {
 			files = append(files, file)
 		}
 	}
 	slices.Sort(files)
 	return files
+}
+
+func (l Loader) isListed(ctx context.Context, c candidate) bool {
+	if start, err := readHead(c.path); err != nil || strings.HasPrefix(start, "#!") {
+		text, err := readScript(c.file, c.path)
+		if err != nil || !text.hasList {
+			return false
+		}
+	}
+	count, err := l.list(ctx, c)
+	return err == nil && count > 0
 }
 
 func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) error {

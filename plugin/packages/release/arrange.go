@@ -66,6 +66,13 @@ func (s *Service) arrange(
 		rules, err := nelm.ReadHook(h)
 		add(h.Object, rules, &h, err)
 	}
+	for i, p := range out.parts {
+		out.parts[i].rules = p.rules.WithOutside(func(d nelm.Dependency) bool {
+			return slices.ContainsFunc(out.parts, func(other part) bool {
+				return d.Matches(other.object.GVK(), other.object.Namespace(), other.object.Name())
+			})
+		})
+	}
 	return out, errors.Join(faults...)
 }
 

@@ -1,6 +1,8 @@
 package release
 
 import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"context"
 	"fmt"
 	"slices"
@@ -74,7 +76,7 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 	return cluster.Mapping{}, fmt.Errorf("the cluster doesn't serve the kind %s", e.Kind)
 }
 
-// followExternal watches the object until it exists. last describes its current state.
+// followExternal watches the object until it exists, or is ready. last describes its current state.
 func (s *Service) followExternal(
 	ctx context.Context, id identity, m cluster.Mapping, e nelm.External, last *string,
 ) error {
@@ -89,10 +91,15 @@ func (s *Service) followExternal(
 		if err != nil {
 			return err
 		}
-		if live != nil {
+		if live == nil {
+			*last = "not found"
+			continue
+		}
+		verdict := rules.Judge{}.Decide(live)
+		if !e.Ready || verdict.State == readiness.Ready {
 			return nil
 		}
-		*last = "not found"
+		*last = "not ready"
 	}
 	return context.Cause(ctx)
 }

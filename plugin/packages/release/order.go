@@ -123,6 +123,9 @@ func (r *orderer) addExternals() {
 			node, ok := nodes[e]
 			if !ok {
 				name := "external object " + e.String()
+				if e.Ready {
+					name += " to be ready"
+				}
 				node = r.addGroup(name)
 				nodes[e] = node
 				r.external[name] = e

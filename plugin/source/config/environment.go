@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"bytes"
 	"errors"
 	"fmt"
@@ -27,10 +28,6 @@ type Environment struct {
 	Vars map[string]any
 
 	guard guard
-	// hasMode is set if the guard has its own mode. Otherwise it has the mode of the file.
-	hasMode bool
-	// hasPatterns is set if the entry has context_matches, even an empty list.
-	hasPatterns bool
 }
 
 // Environments returns the environments of a tazuna.yaml in the order of the file. It needs no
@@ -100,16 +97,7 @@ func (d *document) environments(n *yamlio.Node, at string) []Environment {
 			readNamespace = d.Text
 		}
 		if !yamlio.IsNull(value) {
-			d.Mapping(value, at, []yamlio.Field{
-				{Key: "context_matches", Read: func(v *yamlio.Node, at string) {
-					e.guard.Line = d.Line(v)
-					e.guard.Patterns = d.patterns(v, at)
-					e.hasPatterns = true
-				}},
-				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) {
-					e.guard.Mode = d.matchMode(v, at)
-					e.hasMode = d.Text(v, at) != ""
-				}},
+			d.guardedMapping(value, at, &e.guard, []yamlio.Field{
 				d.rootField("context", func(v *yamlio.Node, at string) { e.Context = d.Text(v, at) }),
 				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = readNamespace(v, at) }),
 				d.rootField("recordNamespace", func(v *yamlio.Node, at string) {
@@ -117,7 +105,7 @@ func (d *document) environments(n *yamlio.Node, at string) []Environment {
 				}),
 				d.rootField("cluster", func(v *yamlio.Node, at string) { e.Cluster = d.Filled(v, at) }),
 				d.rootField("vars", func(v *yamlio.Node, at string) { e.Vars = d.vars(v, at) }),
-			}...)
+			})
 		}
 		all = append(all, e)
 	})
@@ -135,17 +123,14 @@ func (d *document) rootField(key string, read func(n *yamlio.Node, at string)) y
 	return yamlio.Field{Key: key, Read: read}
 }
 
-// chooseGuard returns the patterns for an environment. It keeps those of the file unless it says where it runs.
+// chooseGuard returns the guard for an environment. It keeps that of the file unless it says where it runs.
 func (d *document) chooseGuard(e Environment, ofFile guard) guard {
 	root, _ := FindEnvironment(d.loader.declared, d.loader.options.Environment) // an included file names no cluster
 	g := ofFile
-	if e.hasPatterns || root.Context != "" || root.Cluster != "" {
+	if e.guard.isSet || root.Context != "" || root.Cluster != "" {
 		g = e.guard
 	}
-	g.Mode = ofFile.Mode
-	if e.hasMode {
-		g.Mode = e.guard.Mode
-	}
+	g.Mode = cmp.Or(e.guard.Mode, ofFile.Mode, MatchOr)
 	return g
 }
 
@@ -156,7 +141,8 @@ func (d *document) selectEnvironment(n *yamlio.Node, at string, g guard, all []E
 	if found {
 		g = d.chooseGuard(e, g)
 	}
-	if len(g.Patterns) > 0 {
+	g.Mode = cmp.Or(g.Mode, MatchOr)
+	if g.isSet {
 		d.loader.file.guards = append(d.loader.file.guards, g)
 	}
 	if d.within != nil {
@@ -206,22 +192,6 @@ type NoEnvironmentError struct{ Err error }
 func (e *NoEnvironmentError) Error() string { return e.Err.Error() }
 
 func (e *NoEnvironmentError) Unwrap() error { return e.Err }
-
-// CheckCluster refuses another cluster than that of the selected environment. uid is the UID of the
-// namespace kube-system, or "" if the user may not read it.
-func (f *File) CheckCluster(context, uid string) error {
-	e := f.Environment
-	switch {
-	case e.Cluster == "" || e.Cluster == uid:
-		return nil
-	case uid == "":
-		return fmt.Errorf("%s: can't check that context %q is the cluster of environment %s: you need permission to get namespace kube-system",
-			f.Path, context, e.Name)
-	default:
-		return fmt.Errorf("%s: context %q is refused: environment %s needs the cluster %s, found %s; select another with --context",
-			f.Path, context, e.Name, e.Cluster, uid)
-	}
-}
 
 // WithoutEnvironment returns the file without the context, the namespaces and the guards of the selected environment.
 func (f *File) WithoutEnvironment() *File {

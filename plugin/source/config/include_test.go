@@ -84,7 +84,6 @@ func TestInvalidIncludesAreRefused(t *testing.T) {
 		"no path":     {"{includes: [{}]}", "tazuna.yaml:3: spec.manifests[0].includes[0].path: missing"},
 		"nested":      {"{includes: [{path: nested.yaml}]}", "nested.yaml:1: spec.manifests[0].includes[0].path: leaf.yaml is included by an included file: include it from tazuna.yaml"},
 		"faulty":      {"{includes: [{path: faulty.yaml}]}", `faulty.yaml:2: spec: unknown field "manifest"; did you mean "manifests"?`},
-		"too new":     {"{includes: [{path: new.yaml}]}", "new.yaml:1: spec.minimumSupportedTazunaVersion: this file needs version 9.0.0 or newer, but this is 1.0.0: install a newer kubectl-tazuna"},
 		"other keys":  {"{includes: [{path: leaf.yaml}], type: yaml, tags: [a]}", "tazuna.yaml:3: spec.manifests[0].type: has no effect in an entry with includes\ntazuna.yaml:3: spec.manifests[0].tags: has no effect in an entry with includes"},
 		"same name":   {"{includes: [{path: leaf.yaml}, {path: leaf2.yaml}]}", `leaf2.yaml:1: spec.manifests[0].name: manifest "leaf" is defined twice, first in leaf.yaml, line 1`},
 		"no document": {"{includes: [{path: empty.yaml}]}", "empty.yaml: the file is empty: wanted a Tazuna document with a spec"},
@@ -98,9 +97,7 @@ func TestInvalidIncludesAreRefused(t *testing.T) {
 				"leaf2.yaml":  "spec: {manifests: [{name: leaf, type: yaml, path: leaf}]}",
 				"faulty.yaml": "spec:\n  manifest: []\n",
 				"empty.yaml":  "# nothing\n",
-				"new.yaml":    "spec: {minimumSupportedTazunaVersion: 9.0.0}",
 			})
-			o.Version = "1.0.0"
 			_, err := Load("tazuna.yaml", o)
 			require.EqualError(t, err, test.want)
 		})

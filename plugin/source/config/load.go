@@ -206,13 +206,11 @@ func (r Reader) constant(n *yamlio.Node, at, want string) string {
 // that includes it. All its other content is added to the root's.
 func (d *document) spec(n *yamlio.Node, at string) {
 	s := &d.loader.file.Tazuna.Spec
-	g := guard{File: d.File, Mode: MatchOr}
+	g := guard{File: d.File}
 	var environments []Environment
-	d.Mapping(n, at, []yamlio.Field{
-		{Key: "minimumSupportedTazunaVersion", Read: d.minimumVersion},
+	d.guardedMapping(n, at, &g, []yamlio.Field{
+		{Key: "minimumSupportedTazunaVersion", Read: func(v *yamlio.Node, at string) { d.Text(v, at) }}, // that of the original tool
 		{Key: "project", Read: d.project},
-		{Key: "context_matches", Read: func(v *yamlio.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
-		{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { g.Mode = d.matchMode(v, at) }},
 		{Key: "environments", Read: func(v *yamlio.Node, at string) { environments = d.environments(v, at) }},
 		{Key: "manifests", Read: func(v *yamlio.Node, at string) { d.List(v, at, d.entry) }},
 		{Key: "tfstates", Read: func(v *yamlio.Node, at string) { d.states(v, at) }},
@@ -225,7 +223,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		{Key: "failOn", Read: d.failOn},
 		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},
-	}...)
+	})
 	d.selectEnvironment(n, at, g, environments)
 }
 
@@ -243,17 +241,4 @@ func (d *document) project(n *yamlio.Node, at string) {
 		return
 	}
 	d.loader.file.Tazuna.Spec.Project = name
-}
-
-func (d *document) minimumVersion(n *yamlio.Node, at string) {
-	version := d.Text(n, at)
-	if version == "" {
-		return
-	}
-	if err := checkVersion(version, d.loader.options.Version); err != nil {
-		d.Found(n, at, "%v", err)
-	}
-	if d.within == nil {
-		d.loader.file.Tazuna.Spec.MinimumSupportedTazunaVersion = version
-	}
 }

@@ -44,14 +44,13 @@ func TestParse(t *testing.T) {
 	t.Run("every field", func(t *testing.T) {
 		absolute := t.TempDir()
 		text := strings.Replace(complete, "/srv/apps", absolute, 1)
-		f, err := Parse([]byte(text), "cluster/tazuna.yaml", ofVersion("1.2.0"))
+		f, err := Parse([]byte(text), "cluster/tazuna.yaml", withTypes())
 		require.NoError(t, err)
 		assert.Equal(t, "cluster/tazuna.yaml", f.Path)
 		assert.Equal(t, Tazuna{
 			APIVersion: APIVersion,
 			Kind:       Kind,
 			Spec: Spec{
-				MinimumSupportedTazunaVersion: "v1.2.0",
 				ContextMatches:                []string{"^kind-", "-staging$"},
 				ContextMatchMode:              MatchAnd,
 				Manifests: []Manifest{
@@ -114,7 +113,6 @@ const accMerge = `spec:
 func TestParseRefusesInvalidFiles(t *testing.T) {
 	tests := map[string]struct {
 		text    string
-		version string
 		want    []string
 	}{
 		"nothing":           {text: "# empty\n", want: []string{"tazuna.yaml: the file is empty: wanted a Tazuna document with a spec"}},
@@ -127,15 +125,13 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 		"other apiVersion":  {text: "apiVersion: v1\nspec: {}\n", want: []string{`tazuna.yaml:1: apiVersion: wanted tazuna.pepabo.com/v1, found "v1"`}},
 		"metadata":          {text: "metadata: {name: a}\nspec: {}\n", want: []string{`tazuna.yaml:1: unknown field "metadata"; known: apiVersion, kind, spec`}},
 		"misspelt":          {text: "spec:\n  manifest: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "manifest"; did you mean "manifests"?`}},
-		"camel case":        {text: "spec:\n  contextMatches: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "contextMatches"; did you mean "context_matches"?`}},
+		"camel case":        {text: "spec:\n  keep_images: true\n", want: []string{`tazuna.yaml:2: spec: unknown field "keep_images"; did you mean "keepImages"?`}},
 		"key twice":         {text: "spec: {}\nkind: Tazuna\nspec: {}\n", want: []string{`tazuna.yaml:3: key "spec" is defined twice, first on line 1`}},
 		"list as key":       {text: "spec: {}\n[a]: b\n", want: []string{"tazuna.yaml:2: wanted text as key, found a list"}},
 		"wrong types":       {text: "spec:\n  context_matches: abc\n  manifests: {}\n", want: []string{"tazuna.yaml:2: spec.context_matches: wanted a list, found text", "tazuna.yaml:3: spec.manifests: wanted a list, found a mapping"}},
 		"number for text":   {text: "spec:\n  minimumSupportedTazunaVersion: 1.2\n", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: wanted text, found a number"}},
 		"bad pattern":       {text: "spec:\n  context_matches:\n  - ok\n  - '('\n", want: []string{"tazuna.yaml:4: spec.context_matches[1]: error parsing regexp: missing closing ): `(`"}},
 		"bad mode":          {text: "spec:\n  context_match_mode: any\n", want: []string{`tazuna.yaml:2: spec.context_match_mode: wanted or, and; found "any"`}},
-		"bad version":       {text: "spec:\n  minimumSupportedTazunaVersion: new\n", want: []string{`tazuna.yaml:2: spec.minimumSupportedTazunaVersion: wanted a semantic version such as 1.2.3, found "new"`}},
-		"too old":           {text: "spec:\n  minimumSupportedTazunaVersion: v1.3.0\n", version: "1.2.9", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: this file needs version v1.3.0 or newer, but this is 1.2.9: install a newer kubectl-tazuna"}},
 		"empty entry":       {text: "spec:\n  manifests:\n  - {}\n", want: []string{"tazuna.yaml:3: spec.manifests[0].type: missing", "tazuna.yaml:3: spec.manifests[0].path: missing", "tazuna.yaml:3: spec.manifests[0].name: missing"}},
 		"null entry":        {text: "spec:\n  manifests:\n  -\n", want: []string{"tazuna.yaml:3: spec.manifests[0]: wanted a mapping, found nothing"}},
 		"misspelt in entry": {text: "spec:\n  manifests:\n  - nmae: a\n    type: yaml\n    path: b\n", want: []string{`tazuna.yaml:3: spec.manifests[0]: unknown field "nmae"; did you mean "name"?`}},
@@ -182,7 +178,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			_, err := Parse([]byte(test.text), "tazuna.yaml", ofVersion(test.version))
+			_, err := Parse([]byte(test.text), "tazuna.yaml", withTypes())
 			require.Error(t, err)
 			assert.Equal(t, strings.Join(test.want, "\n"), err.Error())
 			var all *yamlio.Error
@@ -266,7 +262,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("spec: {manifests: [{includes: [{path: a}]}, {type: parallel, parallel: {children: [{type: yaml, path: a}]}}, {type: yaml, path: b, dependsOn: [a]}]}")
 	f.Add("spec: {tests: [{type: WaitUntil, waitUntil: {resource: {apiVersion: v1, kind: a}, name: b, condition: c}}]}")
 	f.Fuzz(func(t *testing.T, text string) {
-		o := ofVersion("1.0.0")
+		o := withTypes()
 		o.ReadText = func(string) ([]byte, error) { return []byte(text), nil } // a file that includes itself
 		o.Exists = func(string) bool { return false }
 		file, err := Parse([]byte(text), "tazuna.yaml", o)
@@ -286,9 +282,4 @@ func FuzzParse(f *testing.F) {
 		_ = file.CheckContext("context")
 		require.True(t, IsTazunaFile([]byte(text)), "IsTazunaFile recognises every valid file")
 	})
-}
-
-func TestVersionsOfTheOriginalAreAccepted(t *testing.T) {
-	assert.NoError(t, checkVersion("0.4.2", "v0.1.0"))
-	assert.Error(t, checkVersion("0.5.0", "v0.1.0"))
 }

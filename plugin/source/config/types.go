@@ -47,10 +47,6 @@ type Tazuna struct {
 
 // Spec is the content of the document, including its included files.
 type Spec struct {
-	// MinimumSupportedTazunaVersion is the oldest version of the tool that may use the
-	// file. It is empty if every version may. The value in an included file is checked,
-	// but not stored here.
-	MinimumSupportedTazunaVersion string
 	// Project is the name of this file among all files for the same cluster. It labels
 	// the records of the file's manifests. Records of other files can then be
 	// distinguished from records of manifests that were removed from this file. Project
@@ -209,9 +205,6 @@ type Provider struct {
 type LoadOptions struct {
 	// Files has the input files. nil is the disk.
 	Files *git.Tree
-	// Version is the version of the running tool. If it is empty or not a semantic
-	// version ("dev"), minimumSupportedTazunaVersion isn't enforced.
-	Version string
 	// Environment is the value of -e. Templates can read it, and it selects the entry
 	// of spec.environments. It may be empty.
 	Environment string

@@ -26,4 +26,3 @@ func testTypes() []Type {
 
 func withTypes() LoadOptions { return LoadOptions{Types: testTypes()} }
 
-func ofVersion(version string) LoadOptions { return LoadOptions{Types: testTypes(), Version: version} }

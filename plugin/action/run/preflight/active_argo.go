@@ -1,6 +1,8 @@
 package preflight
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"fmt"
 	"context"
 	"slices"
 	"strings"
@@ -45,10 +47,20 @@ func CheckArgo(ctx context.Context, client *cluster.Client, commands shell.Build
 			describe = plan.Warning
 		}
 		stop := commands.Kubectl("annotate", "applications.argoproj.io", application.GetName(), "-n", application.GetNamespace(), kinds.ArgoSkipAnnotation+"=true")
-		found.Add(describe(failon.TypeActiveArgo, "manifest %s: Application %s/%s still syncs its objects, and will undo the takeover. Before you apply, stop it: %s",
-			synced[0].Manifest, application.GetNamespace(), application.GetName(), stop).In(synced[0].Manifest))
+		found.Add(describe(failon.TypeActiveArgo, "manifest %s: Application %s/%s still syncs its objects, and will undo the takeover. %s: %s",
+			synced[0].Manifest, application.GetNamespace(), application.GetName(), adviseStop(application), stop).In(synced[0].Manifest))
 	}
 	return found
+}
+
+// adviseStop names the owner of a generated Application, which would remove the annotation that stops it.
+func adviseStop(application *unstructured.Unstructured) string {
+	owner := metav1.GetControllerOfNoCopy(application)
+	if owner == nil || owner.Kind != kinds.ArgoApplicationSet.Kind {
+		return "Before you apply, stop it"
+	}
+	return fmt.Sprintf("ApplicationSet %s owns it. Before you apply, add %s to spec.preservedFields.annotations of that set, and then stop it",
+		owner.Name, kinds.ArgoSkipAnnotation)
 }
 
 // isOfArgo also knows the objects of Argo CD 2, which tracks them by a label that many charts have.

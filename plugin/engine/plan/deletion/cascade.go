@@ -54,7 +54,7 @@ func describeCascades(ctx context.Context, c *check) {
 		}
 		c.censuses[o] = found
 		o.Loss.Dependents = append(o.Loss.Dependents, found.dependents...)
-		_, hasDataDeleter := kinds.FindDataDeleter(o.Live)
+		_, hasDataDeleter := c.dataDeleters[o]
 		o.Loss.MayLoseClaims = c.hasUnlistedClaims(o) || hasDataDeleter
 		o.Loss.Owned = found.owned
 		o.Loss.Contents = listContents(o, c.cascades[o])

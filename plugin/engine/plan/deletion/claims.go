@@ -17,7 +17,7 @@ import (
 )
 
 // checkClaims refuses an object that takes claims, snapshots or Namespaces along, or that may do so.
-func checkClaims(ctx context.Context, c *check) {
+func checkClaims(_ context.Context, c *check) {
 	deleted := findCascading(c.plan)
 	for _, o := range c.plan.Objects {
 		var claims []member
@@ -33,14 +33,14 @@ func checkClaims(ctx context.Context, c *check) {
 				refuseOrNote(o, "deleting it also deletes "+m.ref.String(), c.Policy.PruneProtected, plan.PruneProtected)
 			}
 		}
-		c.judgeClaims(ctx, o, claims)
+		c.judgeClaims(o, claims)
 		if len(snapshots) > 0 {
 			refuseOrNote(o, "deleting it also deletes "+wording.List(snapshots, maxNames), c.Policy.PruneProtected, plan.PruneProtected)
 		}
 	}
 }
 
-func (c *check) judgeClaims(ctx context.Context, o *plan.Object, claims []member) {
+func (c *check) judgeClaims(o *plan.Object, claims []member) {
 	groupSize := max(len(claims), 1)
 	if _, isCreated := c.findCreated(o); isCreated { // no file shows these claims, so the plan names each
 		groupSize = 1
@@ -51,8 +51,7 @@ func (c *check) judgeClaims(ctx context.Context, o *plan.Object, claims []member
 	if c.hasUnlistedClaims(o) && !c.Policy.PruneProtected && o.Op.Writes() {
 		c.refuseUnlisted(o)
 	}
-	if deleter, found := kinds.FindDataDeleter(o.Live); found && isChecked(o) {
-		deleter.Claims = append(deleter.Claims, c.listInheritedClaims(ctx, o)...)
+	if deleter, found := c.dataDeleters[o]; found {
 		c.judgeDataDeleter(o, deleter)
 	}
 }

@@ -73,6 +73,8 @@ type check struct {
 	// cascades are the result of walk, and censuses that of describeCascades.
 	cascades map[*plan.Object]cascade
 	censuses map[*plan.Object]*sortedMembers
+	// dataDeleters has the objects whose controllers may delete data.
+	dataDeleters map[*plan.Object]kinds.DataDeleter
 	// failures has the failed read that holds an operation.
 	failures map[*plan.Object]error
 	// byproducts has the objects of controllers that are deleted with the Namespace of a preview.
@@ -90,6 +92,7 @@ func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
 		plan:            p,
 		cascades:        map[*plan.Object]cascade{},
 		censuses:        map[*plan.Object]*sortedMembers{},
+		dataDeleters: map[*plan.Object]kinds.DataDeleter{},
 		byproducts:      map[*plan.Object][]object.Ref{},
 		failures:        map[*plan.Object]error{},
 		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),
@@ -109,6 +112,7 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			noteLostFields,         // a replacement drops the fields of other managers
 			walkAndReadUsers,       // what goes with each object
 			checkCreatedNamespaces, // forgotten or left over: it contains objects of others
+			findDataDeleters,
 			describeCascades,
 			checkClaims,          // refused: it takes claims along, or may do so
 			checkCascades,        // refused: it takes objects along that must stay

@@ -47,6 +47,8 @@ func listLinkExamples() []linkExample {
 		{"ServiceAccount a imagePullSecrets: [{name: old}]", secret},
 		{"PersistentVolumeClaim c spec: {storageClassName: old}", "StorageClass old"},
 		{"StatefulSet s spec: {volumeClaimTemplates: [{spec: {storageClassName: old}}]}", "StorageClass old"},
+		{"PersistentVolumeClaim c spec: {volumeAttributesClassName: old}", "VolumeAttributesClass old"},
+		{"StatefulSet s spec: {volumeClaimTemplates: [{spec: {volumeAttributesClassName: old}}]}", "VolumeAttributesClass old"},
 		{"Rollout r spec: {strategy: {blueGreen: {activeService: old}}}", service},
 		{"Rollout r spec: {strategy: {blueGreen: {previewService: old}}}", service},
 		{"Rollout r spec: {strategy: {canary: {stableService: old}}}", service},

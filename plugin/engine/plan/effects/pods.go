@@ -19,8 +19,8 @@ func readRollout(c *view.Change) (surge, unavailable int) {
 	if c.Is(kinds.Rollout) {
 		method = "canary"
 	}
-	read := func(strategy, field string, fallback intstr.IntOrString, roundUp bool) int {
-		switch v := object.Field(c.After, "spec", strategy, method, field).(type) {
+	read := func(field string, fallback intstr.IntOrString, roundUp bool) int {
+		switch v := object.Field(kinds.ReadStrategy(c.After), method, field).(type) {
 		case string:
 			fallback = intstr.FromString(v)
 		case int64:
@@ -36,11 +36,13 @@ func readRollout(c *view.Change) (surge, unavailable int) {
 	case keepsAllOldPods(c):
 		return total, 0
 	case c.Is(kinds.Deployment, kinds.Rollout):
-		surge = read("strategy", "maxSurge", quarter, true)
-		unavailable = read("strategy", "maxUnavailable", quarter, false)
+		surge = read("maxSurge", quarter, true)
+		unavailable = read("maxUnavailable", quarter, false)
 	case c.Is(kinds.DaemonSet):
-		surge = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true)
-		unavailable = read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
+		surge = read("maxSurge", intstr.FromInt32(0), true)
+		unavailable = read("maxUnavailable", intstr.FromInt32(1), true)
+	case c.Is(kinds.StatefulSet):
+		unavailable = read("maxUnavailable", intstr.FromInt32(1), false)
 	}
 	if surge == 0 {
 		unavailable = max(unavailable, 1)

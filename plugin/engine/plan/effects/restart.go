@@ -74,10 +74,10 @@ func (cv *clusterView) describeRestart(ctx context.Context, c *view.Change, serv
 		return nil
 	case isUncounted && !kinds.IsRecreated(c.After) && !stopsAtOnce(running, restarted, unavailable):
 		return new(inform(c.Ref, "restarts its Pods").asPlainRestart(0))
-	case kinds.IsRecreated(c.After):
-		return new(describeRecreation(c, all, counted))
 	case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
 		return new(inform(c.Ref, "stops %s before a new one starts", all))
+	case kinds.IsRecreated(c.After):
+		return new(describeRecreation(c, all, counted))
 	case running == 1 && stopsAllPodsFirst(c):
 		return new(warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(stopsAllPodsFirst(withOldStrategy(c))))
 	case stopsAtOnce(running, restarted, unavailable):
@@ -93,7 +93,7 @@ func (cv *clusterView) describeRestart(ctx context.Context, c *view.Change, serv
 // describeRecreation only warns if the strategy is new, and no remedy for a second writer. pods is 0 if their number is unknown.
 func describeRecreation(c *view.Change, all string, pods int) finding {
 	const format = "stops %s before a new one starts: its strategy is Recreate"
-	if c.DiffersAt("spec", "strategy", "type") {
+	if !kinds.IsRecreated(c.Before) {
 		isRemedy := kinds.CountReplicas(c.Before) == 1 && len(listSharedWrittenClaims(c.Ref, c.Before)) > 0
 		return warn(c.Ref, format, all).noteIf(isRemedy)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
@@ -56,11 +55,8 @@ func stopsAllPodsFirst(c *view.Change) bool {
 
 // withOldStrategy returns the change of a workload that keeps the strategy of its rollouts.
 func withOldStrategy(c *view.Change) *view.Change {
-	spec := fields.Copy(fields.MapAt(c.After, "spec"))
-	for _, key := range []string{"strategy", "updateStrategy"} {
-		spec[key] = object.Field(c.Before, "spec", key)
-	}
-	return &view.Change{Object: c.Object, Before: c.Before, After: map[string]any{"spec": spec}}
+	strategy := fields.Path([]string{"spec", kinds.FindWorkload(c.Ref.GroupKind()).Strategy})
+	return &view.Change{Object: c.Object, Before: c.Before, After: fields.Set(c.After, strategy, kinds.ReadStrategy(c.Before))}
 }
 
 // findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node. It leaves

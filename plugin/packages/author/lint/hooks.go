@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"path"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 
 func portableHooks(p *Package, found func(report.Severity, string, string)) {
 	for _, h := range p.Hooks {
-		if h.Kind == hook.Shell {
+		if h.Kind == hook.Shell || path.Ext(h.File) != "" {
 			found(report.Warning, h.File, `Deckhouse doesn't run this hook: use a file without an extension that answers "hook list" and "hook config"`)
 		}
 	}

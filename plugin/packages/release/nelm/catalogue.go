@@ -36,9 +36,13 @@ type Entry struct {
 	Name string
 	// Without is the reason why the annotation has no effect, or "" if it has one.
 	Without string
+	// IsObsolete is set if it only acts here, since Deckhouse's version of Nelm ignores it.
+	IsObsolete bool
 }
 
 const noLogs = "Pod logs aren't collected, as in Deckhouse"
+
+const onlyInDeckhouse = "it only acts in Deckhouse"
 
 // Catalogue lists all known annotations. docs/packages/format.md explains their values.
 func Catalogue() []Entry {
@@ -46,11 +50,11 @@ func Catalogue() []Entry {
 		{Name: WeightAnnotation},
 		{Name: deployDependencyPrefix + "*"},
 		{Name: deleteDependencyPrefix + "*"},
-		{Name: "*" + externalSuffix + "/resource"},
-		{Name: "*" + externalSuffix + "/namespace"},
-		{Name: "*" + externalSuffix + "/name"},
-		{Name: "*" + externalSuffix},
-		{Name: "*" + dependencySuffix},
+		{Name: "*" + externalSuffix + "/resource", IsObsolete: true},
+		{Name: "*" + externalSuffix + "/namespace", IsObsolete: true},
+		{Name: "*" + externalSuffix + "/name", IsObsolete: true},
+		{Name: "*" + externalSuffix, IsObsolete: true},
+		{Name: "*" + dependencySuffix, IsObsolete: true},
 		{Name: OwnershipAnnotation},
 		{Name: DeployOnAnnotation},
 		{Name: DeletePolicyAnnotation},
@@ -68,6 +72,8 @@ func Catalogue() []Entry {
 		{Name: helm.HookAnnotation},
 		{Name: helm.HookWeightAnnotation},
 		{Name: helm.DeletePolicyAnnotation},
+		{Name: "werf.io/triggers-release", Without: onlyInDeckhouse},
+		{Name: "werf.io/delete-on", Without: onlyInDeckhouse},
 		{Name: "werf.io/show-service-messages", Without: "failure messages always include events"},
 		{Name: "werf.io/log-regex", Without: noLogs},
 		{Name: "werf.io/log-regex-for-*", Without: noLogs},

@@ -20,6 +20,28 @@ type Dependency struct {
 	Ready bool
 	// These fields select the objects. An empty field matches any value.
 	Group, Version, Kind, Namespace, Name string
+	// External is "true", "false" or "auto". "" counts as "auto".
+	External string
+}
+
+func (d Dependency) namesOneObject() bool { return d.Kind != "" && d.Version != "" && d.Name != "" }
+
+// WithOutside returns the rules in which each dependency on an object outside the release is among External.
+func (r Rules) WithOutside(isInRelease func(Dependency) bool) Rules {
+	var inside []Dependency
+	for _, d := range r.DeployAfter {
+		if d.External == "false" || !d.namesOneObject() || (d.External != "true" && isInRelease(d)) {
+			inside = append(inside, d)
+			continue
+		}
+		outside := External{ID: d.ID, Group: d.Group, Version: d.Version, Kind: d.Kind, Namespace: d.Namespace, Name: d.Name, Ready: d.Ready}
+		r.External = append(slices.Clip(r.External), outside)
+	}
+	if len(inside) == 0 && len(r.DeployAfter) > 0 {
+		r.Weightless = false
+	}
+	r.DeployAfter = inside
+	return r
 }
 
 // Matches reports whether the dependency selects an object.
@@ -39,6 +61,8 @@ type External struct {
 	Group, Version, Kind string
 	// Namespace defaults to the namespace of the release.
 	Namespace, Name string
+	// Ready means that the object must be ready, not only exist.
+	Ready bool
 }
 
 // String returns the object in the form of the annotation.
@@ -66,6 +90,7 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 		name, value, ok := strings.Cut(strings.TrimSpace(part), "=")
 		field := map[string]*string{
 			"state": &state, "name": &d.Name, "namespace": &d.Namespace, "kind": &d.Kind, "group": &d.Group, "version": &d.Version,
+			"external": &d.External,
 		}[name]
 		if !ok || field == nil || value == "" {
 			a.fault(key, "wanted state=%s and at least one of name, namespace, kind, group, version, each as NAME=VALUE; found %q",
@@ -73,13 +98,17 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 			return d
 		}
 		*field = value
-		selects = selects || name != "state"
+		selects = selects || (name != "state" && name != "external")
 	}
 	switch {
 	case !slices.Contains(states, state):
 		a.fault(key, "state: wanted %s; found %q", strings.Join(states, " or "), state)
 	case !selects:
 		a.fault(key, "wanted at least one of name, namespace, kind, group, version: an empty selector would match every object")
+	case !slices.Contains([]string{"", "auto", "true", "false"}, d.External):
+		a.fault(key, "external: wanted auto, true or false; found %q", d.External)
+	case d.External == "true" && !d.namesOneObject():
+		a.fault(key, "an external object needs kind, version and name")
 	}
 	d.Ready = state == "ready"
 	return d

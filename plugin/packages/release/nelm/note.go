@@ -14,8 +14,8 @@ type Note struct {
 	// Text is a sentence without the name of the annotation. For a fault, it quotes the
 	// value.
 	Text string
-	// Fault means that the object can't be deployed. Otherwise the annotation only has no
-	// effect.
+	// Fault means that the object can't be deployed. Otherwise the annotation has no
+	// effect, here or in Deckhouse.
 	Fault bool
 }
 
@@ -32,8 +32,14 @@ func Notes(o object.Object) []Note {
 		switch {
 		case ok && entry.Without != "":
 			out = append(out, Note{Annotation: key, Text: "has no effect: " + entry.Without})
+		case ok && entry.IsObsolete:
+			out = append(out, Note{Annotation: key, Text: "Deckhouse ignores it: use " + deployDependencyPrefix + "ID with kind, version and name"})
 		case !ok && isNelms(key):
 			out = append(out, Note{Annotation: key, Text: unknownText})
+		case key == DeployOnAnnotation && strings.Contains(a.text(key), string(Uninstall)):
+			out = append(out, Note{Annotation: key, Text: "Deckhouse refuses the word uninstall: use delete"})
+		case strings.HasPrefix(key, deleteDependencyPrefix) && strings.Contains(a.text(key), "external=true"):
+			out = append(out, Note{Annotation: key, Text: "has no effect: " + onlyInDeckhouse})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Note) int { return cmp.Compare(a.Annotation, b.Annotation) })
