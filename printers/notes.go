@@ -3,7 +3,6 @@ package printers
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/report"
@@ -52,18 +51,13 @@ func listNotes(r *report.Plan, o Options, name func(plan.Leftover) string) []str
 		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
-		if only.HasOnlyMoves { // a remark names each object
+		if only.HasOnlyMoves || (only.IsDetail && !o.Explain) { // a remark names each moved object
 			continue
 		}
 		lines = append(lines, describeRecordOnly(only))
 	}
 	for _, l := range r.Leftover {
 		lines = append(lines, "left over: "+name(l)+" ("+explainLeftover(l)+")")
-	}
-	i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged)
-	if i >= 0 {
-		lines = append(lines, "hint: a chart changes Secret "+CleanCell(r.Objects[i].Name)+
-			". If you didn't change it, the chart may generate random values on every run: set them in the chart's values")
 	}
 	return lines
 }

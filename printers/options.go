@@ -22,7 +22,7 @@ type Options struct {
 	LineNumbers bool
 	// ShowIgnored shows differences that the server undoes or that rules ignore.
 	ShowIgnored bool
-	// ShowsNewWhole prints the whole content of new objects, for a reader who can't ask for it.
+	// ShowsNewWhole prints the whole content of short new objects, for a reader who can't ask for it.
 	ShowsNewWhole bool
 	// Explain adds the reason of every verdict.
 	Explain bool

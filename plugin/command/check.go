@@ -38,8 +38,9 @@ func newCheck(env *cli.Env) *cobra.Command {
 		GroupID: groupLook,
 		Short:   "Validate and build the files, without a cluster",
 		Long: `Reads the files, builds every manifest, parses the conditions of tests, and checks
-the objects for dependency cycles and forbidden names. It also checks that the
-providers of generated Secrets exist, without reading their values.
+the objects for dependency cycles and forbidden names. It finds unknown fields and
+wrong types in built-in kinds. It also checks that the providers of generated Secrets
+exist, without reading their values.
 
 Without -e, it checks every environment of the tazuna.yaml.
 --environments selects some of them.
@@ -132,7 +133,7 @@ func (o *checkOptions) checkEach(
 // check checks one environment, and prints its result after a prefix.
 func (o *checkOptions) check(ctx context.Context, env *cli.Env, loader *input.Loader, prefix string) error {
 	var remarks plan.Findings
-	manifests, err := run.Check(ctx, loader, o.source, &remarks)
+	manifests, err := run.Check(ctx, loader, o.source, o.dryRun != "none", &remarks)
 	views.PrintRemarks(env, remarks)
 	if err != nil {
 		return err

@@ -35,11 +35,21 @@ func TestForeignLinesAreTranslated(t *testing.T) {
 		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod",
 		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod",
 		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run",
-		"apply web ./chart":                                  "apply web --chart ./chart",
-		"template web ./chart --include-crds -s a.yaml":      "build web --chart ./chart",
-		"uninstall web --kube-context=prod":                  "destroy web --context prod",
-		"rollback web 3 --kube-context prod --wait-for-jobs": "rollback web 3 --context prod --prune",
-		"deploy -a web -f dir -c -y":                         "apply web -f dir -y --prune",
+		"apply web ./chart":                                                   "apply web --chart ./chart",
+		"template web ./chart --include-crds -s a.yaml":                       "build web --chart ./chart",
+		"uninstall web --kube-context=prod":                                   "destroy web --context prod",
+		"rollback web 3 --kube-context prod --wait-for-jobs":                  "rollback web 3 --context prod --prune",
+		"helm upgrade web ./chart --reuse-values --force --no-color":          "apply web --chart ./chart --keep-set --recreate --color never",
+		"helm upgrade web ./chart --devel --version 1.2":                      "apply web --chart ./chart --chart-version 1.2",
+		"helm upgrade web ./chart --reuse-values=false":                       "apply web --chart ./chart",
+		"helm history web":                                                    "history web",
+		"kapp deploy -a shop.web -f dir":                                      "apply shop-web -f dir --prune",
+		"kapp app-change list -a web":                                         "history web",
+		"app-change list -a web":                                              "history web",
+		"kubectl diff -f dir":                                                 "diff -f dir",
+		"kubectl -n shop set image deploy/web app=web:2 proxy=proxy --record": "diff web --image web:2 --image proxy:latest -n shop",
+		"set image deployment web a=web:2 b=web:2":                            "diff web --image web:2",
+		"deploy -a web -f dir -c -y":                                          "apply web -f dir -y --prune",
 	} {
 		_, command, _ := strings.Cut(answerLine(t, line), "\nUse: kubectl tazuna ")
 		assert.Equal(t, want, command, line)
@@ -60,6 +70,18 @@ func TestTranslationsHaveNoSecretValues(t *testing.T) {
 	}
 }
 
+func TestTranslationsShowHarmlessValues(t *testing.T) {
+	for _, flags := range []string{
+		"--set auth.existingSecret=login", "--set tls.secretName=web-tls", "--set auth.username=shop", "--set tokenTTL=60",
+		"--set affinity.topologyKey=zone", "--set tolerations[0].key=gpu", `--set-json tolerations=[{"key":"gpu"}]`,
+		"--set imagePullSecrets[0].name=registry", "--set auth.database=shop", "--set secrets.enabled=true",
+	} {
+		answer := answerLine(t, "upgrade web ./chart "+flags)
+		assert.Contains(t, answer, "Use:", flags)
+		assert.NotContains(t, answer, "${", flags)
+	}
+}
+
 func TestHabitsOfHelmNameTheirWayOn(t *testing.T) {
 	for line, want := range map[string]string{
 		"build --plain-http":                 "helm.plainHTTP",
@@ -71,7 +93,12 @@ func TestHabitsOfHelmNameTheirWayOn(t *testing.T) {
 		"dependency update":                  "every build fetches",
 		"apply --force":                      "--recreate",
 		"apply --into-ns a":                  "-n only places",
-		"upgrade web ./chart --reuse-values": "leaves out --reuse-values",
+		"helm repo add a b":                  "use helm for charts",
+		"kubectl apply -f dir":               `Use: kubectl tazuna apply "${NAME:?}" -f dir`,
+		"kubectl delete pod web":             "name a manifest instead",
+		"kubectl rollout status deploy/web":  `"apply" waits`,
+		"kubectl rollout restart deploy/web": "--restart-stale",
+		"set image deploy/web app=web:2":     "every container with that image",
 	} {
 		assert.Contains(t, answerLine(t, line), want, line)
 	}
@@ -136,7 +163,7 @@ func TestHelmDiffLinesCarryOver(t *testing.T) {
 		"web ./chart --detailed-exitcode=false":                           passes,
 		"web ./chart --set a=1 --detailed-exitcode":                       " --set a=1",
 		"web ./chart --reuse-values --context 3":                          passes + " --reuse-values --context-lines 3",
-		"--color web ./chart --reset-values -f a.yaml":                    passes + " --values a.yaml",
+		"--color web ./chart --reset-values -f a.yaml":                    passes + " --values a.yaml --color always",
 		"--install -q -C 2 --kube-context prod web ./chart -n shop":       passes + " --context-lines 2 --context prod -n shop",
 		"--output simple --dry-run=server --server-side auto web ./chart": passes,
 		"--suppress Secret -D 0.5 -a x/v1 web ./chart":                    passes,

@@ -142,7 +142,7 @@ func (o *initOptions) newChecker(ctx context.Context, env *cli.Env, head string)
 		}
 		return loader.WithoutNotices(func() error {
 			source := input.Source{Files: []string{o.file}, Environment: environment}
-			_, err := run.Check(ctx, loader, source, &plan.Findings{})
+			_, err := run.Check(ctx, loader, source, true, &plan.Findings{})
 			return err
 		})
 	}

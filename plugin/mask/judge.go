@@ -24,7 +24,10 @@ var (
 	// tlsKey matches the last two steps of a path.
 	tlsKey = regexp.MustCompile(`(?i)(tls|ssl)[._-]?key$`)
 	// unclearKey matches the keys whose name alone doesn't tell, such as env[0].value and tls.key.
-	unclearKey = regexp.MustCompile(`(?i)(\]\.value|key|pwd)($|")`)
+	unclearKey = regexp.MustCompile(`(?i)(\]\.value|key|pwd)$`)
+	// schedulingKey matches those of them that name a label or a taint.
+	schedulingKey = regexp.MustCompile(`(?i)(tolerations|matchExpressions)\[\d+\]\.\w+$|topologyKey$`)
+	listIndex     = regexp.MustCompile(`\[\d+\]`)
 	// quantity matches a number, which may have a unit.
 	quantity = regexp.MustCompile(`^-?\d+(\.\d+)?$|^\d{1,4}(ms|[smhd]|[KMGT]i)$`)
 )

@@ -76,8 +76,12 @@ func namesPrivateKey(text string) bool {
 	return hasWord && privateKey.MatchString(text)
 }
 
-// MayAssignSecret is FindNamed for one assignment of a command line that wasn't parsed. key is its whole path.
+// MayAssignSecret is FindNamed for one assignment of a command line that wasn't parsed. key is its whole path. It also
+// covers short values, and keys whose name doesn't tell.
 func MayAssignSecret(key, value string) bool {
-	hasSecretName := IsSecretName(key) || unclearKey.MatchString(key)
-	return (hasSecretName && isDistinctive(value)) || hasPrivateKey(value) || len(findURLPasswords(value)) > 0
+	keys := strings.Split(listIndex.ReplaceAllString(key, ""), ".")
+	isSuspect := hasClearName(keys) || (unclearKey.MatchString(key) && !schedulingKey.MatchString(key))
+	return isTypedSecret(keys, value) ||
+		(isSuspect && isDistinctive(value) && !isPublic(keys, value)) ||
+		len(findURLPasswords(value)) > 0
 }

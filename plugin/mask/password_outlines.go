@@ -1,6 +1,7 @@
 package mask
 
 import (
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -24,6 +25,12 @@ type Outline struct {
 
 // Outlines are those of one object.
 type Outlines []Outline
+
+// ShowText reports whether a text stands beside a password.
+func (all Outlines) ShowText(text string) bool {
+	isShown := func(part string) bool { return strings.Contains(part, text) }
+	return text != "" && slices.ContainsFunc(all, func(o Outline) bool { return slices.ContainsFunc(strings.Split(o.Text, Hidden), isShown) })
+}
 
 // Exclude returns the paths that have no outline.
 func (all Outlines) Exclude(paths []object.Path) []object.Path {

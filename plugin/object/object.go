@@ -89,6 +89,8 @@ type Warning struct {
 	Text   string
 	// IsDetail is set if the input works as intended. A plan then only shows the text with --explain.
 	IsDetail bool
+	// IsForm is set if the text only concerns how a file is written. It is a detail once the file is deployed.
+	IsForm bool
 	// IsMistake is set if the objects provably differ from what the files say. A command that builds the
 	// files then fails, unless it is lenient.
 	IsMistake bool

@@ -128,6 +128,9 @@ type Run struct {
 	Earlier []Run `json:"earlier,omitempty"`
 }
 
+// MaxOverrides limits Origin.Overrides, which is part of an annotation.
+const MaxOverrides = 100
+
 // Origin links a run to its user, its files and its revision. Formats 1 and 2 have none.
 type Origin struct {
 	// Revision is the number of the run in the history; 0 if it has none.

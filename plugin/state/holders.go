@@ -1,10 +1,11 @@
 package state
 
 import (
-	"k8s.io/klog/v2"
 	"context"
 	"fmt"
 	"slices"
+
+	"k8s.io/klog/v2"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 

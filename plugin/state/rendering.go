@@ -2,7 +2,9 @@ package state
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/base64"
+	"encoding/hex"
 	"encoding/json"
 	"maps"
 	"reflect"
@@ -38,9 +40,17 @@ type Rendering struct {
 	HookBodies [][]byte `json:"hookBodies,omitempty"`
 	// Overrides is nil if no flag has set a value, or if the values are unknown. It is optional in format 5.
 	Overrides *OverrideHashes `json:"overrides,omitempty"`
+	// UnusedValues has a result of HashUnusedValue for each key without an effect. It is optional in format 5.
+	UnusedValues []string `json:"unusedValues,omitempty"`
 	// IsBorrowed is set if format 3 has replaced the rendering by that of another environment. It then
 	// doesn't show whether hooks have changed.
 	IsBorrowed bool `json:"borrowed,omitempty"`
+}
+
+// HashUnusedValue identifies the note about a key, which has no value.
+func HashUnusedValue(note string) string {
+	sum := sha256.Sum256([]byte(note))
+	return hex.EncodeToString(sum[:4])
 }
 
 // storedRendering has the environment of a Rendering if several records share the Secret.

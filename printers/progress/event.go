@@ -58,7 +58,7 @@ type Event struct {
 	Differences *facts.Differences `json:"differences,omitempty"`
 	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
 	IsSuspended bool `json:"-"`
-	// IsRoutine is set for an EventWaiting that names no fault.
+	// IsRoutine is set for an EventWaiting that names no fault, and for an EventReady without a wait.
 	IsRoutine bool `json:"-"`
 	// Stuck is set if the new Pods of the object keep failing.
 	Stuck bool `json:"stuck,omitempty"`

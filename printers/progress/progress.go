@@ -17,7 +17,8 @@ import (
 //	15:04:05 ready    Deployment.apps default/web
 //
 // It skips an event that only repeats the previous one for the same object. It also
-// skips the start of steps, unchanged objects and waits without a fault. It is safe for concurrent use.
+// skips the start of steps, unchanged objects, waits without a fault, and a readiness that took no wait.
+// It is safe for concurrent use.
 type Progress struct {
 	paint     printers.Palette
 	hasColors bool

@@ -3,14 +3,17 @@ package review
 import (
 	"cmp"
 	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 )
 
-// minAlike is the number of objects from which equal creations, deletions and adoptions get a block.
+// minAlike is the number of objects from which equal creations, deletions, adoptions and changes of Secrets get a block.
 const minAlike = 4
 
-// foldAlike replaces many creations, deletions or adoptions that have the same rows with one block.
+// foldAlike replaces many creations, deletions, adoptions or changed Secrets that have the same rows with one block.
 func (o layout) foldAlike(entries []*entry) []*entry {
 	type line struct {
 		op                plan.Op
@@ -23,6 +26,8 @@ func (o layout) foldAlike(entries []*entry) []*entry {
 		spec, hasOnlySpec := e.identifySpec()
 		key := line{op: r.Op, kind: r.Kind, facts: e.facts.String(), spec: spec}
 		switch {
+		case e.isPlainSecretChange():
+			key.spec = joinLines(layout{}.itemLines(e.items))
 		case !hasOnlySpec || len(r.HookEvents) > 0 || r.Missing:
 			key.single = e
 		case r.Op == plan.OpAdopt:
@@ -55,4 +60,19 @@ func (o layout) foldAlike(entries []*entry) []*entry {
 		out = append(out, cmp.Or(blocks[e], e))
 	}
 	return removeRepeats(out)
+}
+
+// isPlainSecretChange reports whether the files change a Secret that nobody else has changed. Its rows don't say
+// whether two hidden values are equal.
+func (e *entry) isPlainSecretChange() bool {
+	r := e.object
+	return r.Kind == kinds.Secret.Kind && r.APIVersion == "v1" && !e.needsOwnLine() && e.attention == attentionChange
+}
+
+func joinLines(lines []styled) string {
+	var text strings.Builder
+	for _, line := range lines {
+		text.WriteString(line.String() + "\n")
+	}
+	return text.String()
 }

@@ -23,6 +23,7 @@
 //   - Each distinct new value is shown. Only version labels, checksums, the digests of several images, and the rules and
 //     minor changes of CRDs are counted instead.
 //   - The restart of a workload appears once: in an effect, or else in its largest block, or else in its own line.
-//   - Drift, conflicts, replacements and refusals stay with their object. A masked value equals no other.
+//   - Drift, conflicts, replacements and refusals stay with their object. A masked value equals no other, but
+//     many Secrets with the same rows share an entry.
 //   - The width of a screen doesn't decide which changes are the same.
 package review

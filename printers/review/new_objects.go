@@ -18,6 +18,9 @@ const (
 	maxNewPermissions = 8
 	// maxSpecRows is the largest spec that a new object shows, in rows of markdownColumns.
 	maxSpecRows = 5
+	// maxWholeLines and maxWholeBytes limit the YAML of a new object that a pipe gets whole.
+	maxWholeLines = 25
+	maxWholeBytes = 2000
 )
 
 // describeContent compares a new object with a similar one, or else shows what it contains.
@@ -40,10 +43,21 @@ func (o layout) describeContent(e *entry) {
 	if r.IsAddition {
 		o.addSpec(e)
 	}
+	if o.wantsWhole(r) && o.fullView != "" {
+		e.addFact(styleNote, o.fullView+" shows it")
+	}
+}
+
+// wantsWhole reports whether the reader can't ask for the content of a new object.
+func (o layout) wantsWhole(r report.Object) bool {
+	return o.ShowsNewWhole && r.IsAddition && !r.IsDefinition() && r.Predecessor == nil
 }
 
 func (o layout) showsWhole(r report.Object) bool {
-	return o.ShowsNewWhole && r.IsAddition && !r.IsDefinition() && r.Predecessor == nil
+	if !o.wantsWhole(r) {
+		return false
+	}
+	return len(printers.CompactJSON(r.After)) <= maxWholeBytes && len(valueLines(fields.Some(r.After))) <= maxWholeLines
 }
 
 // addWhole shows all fields of a new object, except those of its title.

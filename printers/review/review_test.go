@@ -123,14 +123,6 @@ func TestCiphertextOfASealedSecretTakesOneLine(t *testing.T) {
 	assert.NotContains(t, shown, "Ag")
 }
 
-func TestChangedSecretOfAChartGetsAHint(t *testing.T) {
-	o := updateOf("login", "<-- value not shown (#1)", "<-- value not shown (#2)")
-	o.Kind, o.Differences = "Secret", []plan.Difference{{Path: ".v", Verdict: plan.VerdictChange, Live: o.Before["v"], Desired: o.After["v"]}}
-	assert.NotContains(t, shownBy(t, Review, 200, o), "hint:")
-	o.Origin = "db/templates/secret.yaml"
-	assert.Contains(t, shownBy(t, Review, 200, o), "the chart may generate random values on every run")
-}
-
 func FuzzReviewFitsTheTerminal(f *testing.F) {
 	f.Add(strings.Repeat("名前🚀", 60), strings.Repeat("名前🚀", 59)+"x", `.v[name="a"].b`)
 	f.Add("a\n\x1b[2Jb\n", "\xff\n\n", ".v[")

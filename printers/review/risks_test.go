@@ -39,27 +39,43 @@ func TestRisksAreNamed(t *testing.T) {
 		return "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: db}, spec: {versions: [{name: v1, " +
 			"schema: {openAPIV3Schema: {properties: {spec: {properties: {" + properties + "}}}}}}]}}"
 	}
+	const backend = "http: {paths: [{path: /, backend: {service: {name: db}}}]}"
 	const peer = "{podSelector: {matchLabels: {app: web}}}"
 	installed := writeFile("old", "1")
 	privileged := container("securityContext: {privileged: true}")
 	for name, c := range map[string]struct{ text, want string }{
-		"privileged":              {container("securityContext: {privileged: «false|true»}"), "privilege: becomes privileged"},
-		"no longer privileged":    {container("securityContext: {privileged: «true|false»}"), ""},
-		"root":                    {container("securityContext: {runAsNonRoot: «true|false»}"), "privilege: weakens runAsNonRoot"},
-		"host path":               {writeDeployment("db", "{volumes: [«|{name: v, hostPath: {path: /etc}}»]}"), "privilege: gets hostPath /etc"},
-		"probes":                  {container("«livenessProbe: {}, readinessProbe: {}|»"), "lost-probe: loses its liveness, readiness probe"},
-		"limit":                   {container("resources: {limits: {cpu: 1«, memory: 1Gi|»}}"), "lost-limit: loses its memory limit"},
-		"minor version":           {image("«7.2.1|7.4.0»"), ""},
-		"major version":           {image("«7.2.1|8.0.0»"), "major-version: gets a new major version of redis"},
-		"short tags":              {image("«7|8»"), ""},
-		"dates":                   {image("«2026.12.1|2027.1.0»"), ""},
-		"lower version":           {image("«7.2.1|7.0.0»"), "lower-version: gets a lower version of redis"},
-		"last peer":               {policy("ingress: [{from: [«" + peer + "|»], ports: [{port: 5432}]}]"), "opened: now admits everybody on port 5432"},
-		"last rule":               {policy("ingress: [«{from: [" + peer + "]}|»]"), "policy: changes its ingress"},
-		"empty rule":              {policy("ingress: [«|{}»]"), "opened: now admits everybody on all ports"},
-		"already open":            {policy("ingress: [{}«|, {ports: [{port: 80}]}»]"), "policy: changes its ingress"},
-		"every address":           {policy("ingress: [{from: [{ipBlock: {cidr: «10.0.0.0/8|0.0.0.0/0»}}]}]"), "opened: now admits everybody on all ports"},
-		"egress without its type": {policy("policyTypes: [Ingress«, Egress|»]"), "opened: now allows any destination on all ports"},
+		"privileged":                   {container("securityContext: {privileged: «false|true»}"), "privilege: becomes privileged"},
+		"no longer privileged":         {container("securityContext: {privileged: «true|false»}"), ""},
+		"root":                         {container("securityContext: {runAsNonRoot: «true|false»}"), "privilege: weakens runAsNonRoot"},
+		"host path":                    {writeDeployment("db", "{volumes: [«|{name: v, hostPath: {path: /etc}}»]}"), "privilege: gets hostPath /etc"},
+		"probes":                       {container("«livenessProbe: {}, readinessProbe: {}|»"), "lost-probe: loses its liveness, readiness probe"},
+		"limit":                        {container("resources: {limits: {cpu: 1«, memory: 1Gi|»}}"), "lost-limit: loses its memory limit"},
+		"minor version":                {image("«7.2.1|7.4.0»"), ""},
+		"major version":                {image("«7.2.1|8.0.0»"), "major-version: gets a new major version of redis"},
+		"short tags":                   {image("«7|8»"), ""},
+		"dates":                        {image("«2026.12.1|2027.1.0»"), ""},
+		"lower version":                {image("«7.2.1|7.0.0»"), "lower-version: gets a lower version of redis"},
+		"last peer":                    {policy("ingress: [{from: [«" + peer + "|»], ports: [{port: 5432}]}]"), "opened: now admits everybody on port 5432"},
+		"last rule":                    {policy("ingress: [«{from: [" + peer + "]}|»]"), "policy: changes its ingress"},
+		"empty rule":                   {policy("ingress: [«|{}»]"), "opened: now admits everybody on all ports"},
+		"already open":                 {policy("ingress: [{}«|, {ports: [{port: 80}]}»]"), "policy: changes its ingress"},
+		"every address":                {policy("ingress: [{from: [{ipBlock: {cidr: «10.0.0.0/8|0.0.0.0/0»}}]}]"), "opened: now admits everybody on all ports"},
+		"egress without its type":      {policy("policyTypes: [Ingress«, Egress|»]"), "opened: now allows any destination on all ports"},
+		"spelt default":                {container("«|securityContext: {readOnlyRootFilesystem: false, runAsNonRoot: false}»"), ""},
+		"removed default":              {container("securityContext: {runAsUser: 5«, privileged: false|»}"), ""},
+		"default beside a restriction": {container("«|securityContext: {runAsUser: 5, allowPrivilegeEscalation: true}»"), ""},
+		"override of the Pod": {writeDeployment("db", "{securityContext: {runAsNonRoot: true}, containers: [{name: app, "+
+			"securityContext: {runAsUser: 5«|, runAsNonRoot: false»}}]}"), "privilege: weakens runAsNonRoot"},
+		"spelt protocol": {policy("ingress: [{ports: [{port: 80«|, protocol: TCP»}]}]«|, policyTypes: [Ingress]»"), ""},
+		"named port":     {container("ports: [{name: sql, containerPort: 5432}]") + "\n---\n" + policy("ingress: [{ports: [{port: «5432|sql»}]}]"), ""},
+		"another named port": {
+			container("ports: [{name: sql, containerPort: 5432}]") + "\n---\n" + policy("ingress: [{ports: [{port: «80|sql»}]}]"),
+			"opened: now admits everybody on port 5432",
+		},
+		"new host":                {writeObject("networking.k8s.io/v1", "Ingress", "db", "spec: {rules: [{host: «a|b».example, "+backend+"}]}"), "exposure: serves the new host b.example"},
+		"type":                    {writeObject("v1", "Service", "db", "spec: {«|type: NodePort»}"), "exposure: changes its type from ClusterIP to NodePort"},
+		"spelt type":              {writeObject("v1", "Service", "db", "spec: {«|type: ClusterIP»}"), ""},
+		"low limit":               {container("resources: {requests: {memory: 1Gi}, limits: {memory: «2Gi|900Mi»}}"), "low-limit: has a limit below its request: memory of app"},
 		"last range":              {service("«192.0.2.0/24|»"), "opened: now admits every address"},
 		"one of two ranges":       {service("«192.0.2.0/24, |»198.51.100.0/24"), ""},
 		"removed annotation":      {ingress("«x/whitelist-source-range: 10.0.0.0/8|»"), "opened: now admits every address"},
@@ -93,6 +109,22 @@ func TestRisksEndAScreenAndBeginAComment(t *testing.T) {
 
 	comment := show(t, Markdown, 80, compareTexts(t, before+writeFile("gone", "1"), after))
 	assert.Regexp(t, `(?s)ConfigMap shop/gone.*To check.*~ Deployment shop/db`, comment, "a deletion ranks above the list")
+}
+
+func TestSecretsWithTheSameRowsShareAnEntry(t *testing.T) {
+	var text string
+	for _, name := range []string{"a", "b", "c", "d"} {
+		text += writeObject("v1", "Secret", name, "stringData: {token: "+name+"«old|new»-7k2x9q}")
+	}
+	before, after := splitVersions(text + writeObject("v1", "Secret", "e", "stringData: {key: «old|new»-7k2x9q}"))
+	view := viewChange(t, before, after)
+	assert.Equal(t, 1, strings.Count(view, "data.token"), view)
+	assert.Regexp(t, `Secret shop/e\n +data.key`, view)
+}
+
+func TestItemWithOnlyItsKeyIsShown(t *testing.T) {
+	before, after := splitVersions(writeObject("v1", "Service", "db", "spec: {ports: [«{port: 80}, |»{port: 81}]}"))
+	assert.Contains(t, viewChange(t, before, after), "- {port: 80}")
 }
 
 func TestOneReplacementIsSaidOnce(t *testing.T) {

@@ -22,6 +22,7 @@ const (
 	countingRounds = 3
 
 	maxEverydayMebibytes = 85
+	maxApplyTrips        = 12
 )
 
 // job has the commands that one program needs for a task. They share a new cache.
@@ -65,7 +66,7 @@ func listEverydayTasks() []task {
 			ours("diff", "day", "--from", "helm", "--chart", "./2", "-n", "helm-day"),
 			newJob("helm upgrade --dry-run=server", 1, helm("upgrade", "day", "./2", "-n", "helm-day", "--dry-run=server")),
 		}},
-		{"apply of one image", 12, 1.1, []*job{
+		{"apply of one image", maxApplyTrips, 1.1, []*job{
 			ours(append([]string{"apply", "--yes", acceptsRepeat}, files...)...),
 			newJob("kubectl apply, rollout status", 1.6, theirs("apply"), rollout("status")),
 			newJob("helm upgrade --wait", 1, helm("upgrade", "day", "./2", "-n", "helm-day", "--wait")),
@@ -76,6 +77,23 @@ func listEverydayTasks() []task {
 			newJob("helm rollback --wait", 1, helm("rollback", "day", "-n", "helm-day", "--wait")),
 		}},
 		{"status", 4, 0.2, []*job{ours("status", "day")}},
+	}
+}
+
+// listImageTasks returns a round that deploys a new image without files, and takes it back.
+func listImageTasks() []task {
+	const image = everydayImage + ":3"
+	theirs := func(args ...string) command { return kubectl(append(args, "-n", "kubectl-day")...) }
+	status := theirs("rollout", "status", "deployment/web")
+	return []task{
+		{"apply of one image without files", maxApplyTrips, 1.1, []*job{
+			newJob("", 0, tazuna("apply", "day", "--yes", acceptsRepeat, "-n", "tazuna-day", "--image", image)),
+			newJob("kubectl set image, rollout status", 0, theirs("set", "image", "deployment/web", "web="+image), status),
+		}},
+		{"rollback of that image", maxApplyTrips, 0, []*job{
+			newJob("", 0, tazuna("rollback", "day", "--yes")),
+			newJob("kubectl rollout undo, status", 0, theirs("rollout", "undo", "deployment/web"), status),
+		}},
 	}
 }
 
@@ -104,11 +122,10 @@ func (w *testbed) everyday(t *table, rounds int) error {
 	if err := w.installEveryday(); err != nil {
 		return err
 	}
-	if err := w.measureTasks(t, listEverydayTasks(), rounds); err != nil {
-		return err
-	}
-	if err := w.measureTasks(t, listRemovalTasks(), rounds); err != nil {
-		return err
+	for _, tasks := range [][]task{listEverydayTasks(), listImageTasks(), listRemovalTasks()} {
+		if err := w.measureTasks(t, tasks, rounds); err != nil {
+			return err
+		}
 	}
 	return w.all(tazuna("destroy", "day", "--yes")) // state list would read its record
 }

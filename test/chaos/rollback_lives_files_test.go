@@ -10,8 +10,8 @@ import (
 type release struct {
 	// image, migration, host, password and notice are the versions of five values. Only a hook has notice.
 	image, migration, host, password, notice int
-	web, db, dbKind                  string
-	hasAutoscaler, hasQuota          bool
+	web, db, dbKind                          string
+	hasAutoscaler, hasQuota                  bool
 	// breaks is "web", "migration" or empty.
 	breaks string
 }

@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"k8s.io/apimachinery/pkg/types"
 	"cmp"
 	"fmt"
 	"math/rand/v2"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"

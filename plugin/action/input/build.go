@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host/trace"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
@@ -194,12 +197,17 @@ func (loader *Loader) warnFailedLookups(r builder.Result) bool {
 	return found
 }
 
-// ListUnusedValues returns the remarks about keys of values that have no effect.
-func ListUnusedValues(results []builder.Result) (remarks plan.Findings) {
+// ListUnusedValues returns the remarks about keys of values that have no effect. Those that a record knows are details.
+func ListUnusedValues(results []builder.Result, records map[string]*state.Record) (remarks plan.Findings) {
 	for _, r := range results {
 		for _, release := range r.Releases {
+			last, isRecorded := cmp.Or(records[r.Manifest], &state.Record{}).Rendering(release.Name, release.Namespace)
 			for _, text := range release.UnusedValues {
-				remarks.Add(plan.Caution(plan.TypeUnusedValue, "%s", text).In(r.Manifest))
+				remark := plan.Caution(plan.TypeUnusedValue, "%s", text).In(r.Manifest)
+				if (isRecorded && last.Inputs == release.Inputs) || slices.Contains(last.UnusedValues, state.HashUnusedValue(text)) {
+					remark.Severity = plan.SeverityDetail
+				}
+				remarks.Add(remark)
 			}
 		}
 	}

@@ -106,6 +106,9 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 	if err != nil {
 		return side{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
+	for i := range built.Results {
+		built.Results[i].DemoteFormNotes()
+	}
 	results, err := loader.FinishOffline(ctx, built.Results, namespace)
 	if err != nil {
 		return side{}, err
@@ -118,7 +121,7 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 		isTazunaFile: l.File.DescribesProject,
 	}
 	results = slices.DeleteFunc(results, func(r builder.Result) bool { return !l.Selected[r.Manifest] })
-	out.remarks = ListUnusedValues(results)
+	out.remarks = ListUnusedValues(results, nil)
 	out.lacksUnselected = len(built.Failed) > 0
 	out.environments = l.File.Declared
 	for _, r := range results {
@@ -173,6 +176,7 @@ func (b *baseline) compare(desired, old side) *plan.Review {
 	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)
 	out.Findings.Add(desired.remarks...)
 	out.Findings.AddCautions(plan.TypeInput, check.Names(desired.objects))
+	out.Findings.Add(listNewWrongFields(desired, old)...)
 	return out
 }
 

@@ -3,7 +3,9 @@ package input
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
@@ -43,6 +45,27 @@ func (s Source) loadChart() (*Loaded, error) {
 		return nil, err
 	}
 	return s.loadFlags(config.Traits{RecreatesRuns: true}, m)
+}
+
+// loadFromRecord returns the manifest of a source without files, or ErrNoInput.
+func (s Source) loadFromRecord() (*Loaded, error) {
+	o := s.Overrides
+	if !s.MayUseRecord || len(o.Images) == 0 {
+		return nil, ErrNoInput
+	}
+	values := slices.Concat(o.Values, o.Set, o.SetString, o.SetJSON, o.SetFile, o.SetLiteral, o.Vars)
+	switch {
+	case len(values) > 0 || s.ImagesFrom != "" || s.CreateNamespace || s.SkipCRDs:
+		return nil, fmt.Errorf("%w. Without them, --image is the only flag that can change the objects", ErrNoInput)
+	case len(s.Manifests) != 1:
+		return nil, fmt.Errorf("%w. To change only the image of what is deployed, name one manifest", ErrNoInput)
+	}
+	l, err := s.loadFlags(config.Traits{}, builder.Manifest{})
+	if err != nil {
+		return nil, err
+	}
+	l.IsFromRecord = true
+	return l, nil
 }
 
 // loadGenerated returns the manifests that the caller has generated.

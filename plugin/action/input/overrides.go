@@ -102,7 +102,7 @@ func (loader *Loader) checkOverrides(l *Loaded, results []builder.Result, deploy
 		switch {
 		case isMatched(item, results), isForUpgrade(item, results):
 		case item.Flag == override.FlagImage:
-			errs = append(errs, explainUnmatchedImage(item, builder.ListImageNames(results)))
+			errs = append(errs, ExplainUnmatchedImage(item, builder.ListImageNames(results)))
 		case len(charts) == 0:
 			errs = append(errs, fmt.Errorf("%s matches nothing: no selected manifest has a chart", item))
 		default:
@@ -159,7 +159,8 @@ func (loader *Loader) checkUnusedKey(item override.Item, unused chart.UnusedKey,
 	return nil
 }
 
-func explainUnmatchedImage(item override.Item, names []string) error {
+// ExplainUnmatchedImage returns the error for an --image that has none of these names.
+func ExplainUnmatchedImage(item override.Item, names []string) error {
 	if len(names) == 0 {
 		return fmt.Errorf("%s matches nothing: the selected manifests have no containers", item)
 	}

@@ -126,6 +126,8 @@ type Source struct {
 	ImagesFrom string
 	// KeepSet adds the deployed values of --set and its variants.
 	KeepSet bool
+	// MayUseRecord lets the record of a named manifest replace missing files, if the source has images.
+	MayUseRecord bool
 
 	// isBaseline marks the old side of a comparison.
 	isBaseline bool
@@ -173,6 +175,8 @@ type Loaded struct {
 	Overrides override.Overrides
 	// IsRecorded is false for plain objects without a record.
 	IsRecorded bool
+	// IsFromRecord is set if the run takes the recorded objects, and only changes their images. Nothing can be built then.
+	IsFromRecord bool
 }
 
 // Load finds the manifests of a source. It reads a tazuna.yaml, but builds nothing.
@@ -240,7 +244,7 @@ func (loader *Loader) find(s Source) (*Loaded, error) {
 		return s.loadFlags(config.Traits{}, builder.Manifest{Type: "kustomize", Path: s.Kustomize})
 	case len(s.Files) == 0:
 		if _, err := os.Stat(DefaultFile); err != nil {
-			return nil, ErrNoInput
+			return s.loadFromRecord()
 		}
 		return loader.loadTazunaFile(s, DefaultFile)
 	}

@@ -2,6 +2,11 @@ package run
 
 import (
 	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
@@ -107,7 +112,7 @@ func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 	if err := compared.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	tx := w.begin(ctx, compared, compared.newIntent)
+	tx := w.begin(ctx, compared, a.describe)
 	err := w.writeObjects(ctx, tx, schedule{})
 	if err == nil {
 		err = judgeOutcome(tx.outcome)
@@ -120,4 +125,13 @@ func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 		w.warnAboutUnready(ctx, compared, tx.outcome)
 	}
 	return tx.outcome, err
+}
+
+// describe implements describer. The input of a record stays that of its files, unless the new objects have more.
+func (a *Adopt) describe(m plan.Manifest) journal.Intent {
+	it := a.compared.newIntent(m)
+	if input := a.conn.describeInput(slices.ContainsFunc(a.takeovers, releases.Takeover.MayHaveUpgradeHooks)); input != history.PlainInput {
+		it.Revision.Settings.Input = input
+	}
+	return it
 }

@@ -38,16 +38,16 @@ func (w *writer) amendAfterSuccess(ctx context.Context, compared *objectPlan, fi
 	a.describe = describe
 	a.files = files
 	killed := sets.New[string]()
-	lacking := sets.New[string]()
+	differing := sets.New[string]()
 	for _, m := range a.run.ListUnwritten() {
 		if m.Record.LastRun.Result == state.ResultRunning && !compared.conn.store.IsRunning(ctx, m.Record.Address()) {
 			killed.Insert(m.Name)
 		}
-		if files != nil && compared.conn.loaded.Selected[m.Name] && files.compareOverrides(m).HasMissing() {
-			lacking.Insert(m.Name)
+		if files != nil && compared.conn.loaded.Selected[m.Name] && files.hasOtherOverrides(m) {
+			differing.Insert(m.Name)
 		}
 	}
-	a.store(ctx, append(a.run.ListConfirmations(killed), a.run.ListOverrideDrops(lacking)...))
+	a.store(ctx, append(a.run.ListConfirmations(killed), a.run.ListOverrideChanges(differing)...))
 	a.store(ctx, a.listPasswordHidings(ctx))
 }
 
@@ -79,10 +79,8 @@ func (a *amender) storeOne(ctx context.Context, one journal.Amendment) error {
 		return nil
 	}
 	switch one.Type {
-	case journal.ConfirmReady:
+	case journal.ConfirmReady, journal.StoreOverrides:
 		return a.saveGoodRevision(ctx, session, one)
-	case journal.DropOverrides:
-		return a.saveOverrides(ctx, session, one)
 	case journal.HidePasswords:
 		return a.savePasswordHashes(ctx, session, one.Manifest.Name)
 	default:
@@ -91,6 +89,11 @@ func (a *amender) storeOne(ctx context.Context, one journal.Amendment) error {
 }
 
 func (a *amender) saveGoodRevision(ctx context.Context, session *state.Session, one journal.Amendment) error {
+	if a.files != nil {
+		if err := a.files.ensureHashKeyForFiles(ctx, a.compared, &a.result.Findings); err != nil {
+			return err
+		}
+	}
 	now := session.Record()
 	tx := a.begin(ctx, a.compared, a.describe)
 	defer tx.journal.FinishRevisions(ctx)
@@ -112,18 +115,6 @@ func (a *amender) saveGoodRevision(ctx context.Context, session *state.Session, 
 		a.result.Confirmed = append(a.result.Confirmed, name)
 	}
 	return nil
-}
-
-func (a *amender) saveOverrides(ctx context.Context, session *state.Session, one journal.Amendment) error {
-	metadata := session.Record().Metadata
-	if err := a.files.ensureHashKeyForFiles(ctx, a.compared, &a.result.Findings); err != nil {
-		return err
-	}
-	intent := a.describe(one.Manifest)
-	origin := intent.NewOrigin()
-	origin.Username = a.findUsername(ctx, a.compared.conn.client)
-	session.ReplaceOverrides(origin, intent.Record.Renderings)
-	return session.Save(ctx, true, metadata)
 }
 
 func saveJobEnds(ctx context.Context, session *state.Session, one journal.Amendment) error {

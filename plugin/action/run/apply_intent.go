@@ -16,6 +16,9 @@ import (
 // planDigest identifies a saved plan.
 func (p *ReleasePlan) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
 	f := p.files
+	if f.recorded != nil {
+		return func(m plan.Manifest) journal.Intent { return p.describeImages(m, planDigest) }
+	}
 	findCommit := sync.OnceValue(func() journal.Commit { return f.conn.findCommit(ctx, f.results, remarks) })
 	findRepository := f.newRepositoryFinder(ctx)
 	dependencies := f.conn.loaded.File.Dependencies()
@@ -40,6 +43,7 @@ func (p *ReleasePlan) newDescriber(ctx context.Context, planDigest string, remar
 		it.Revision.Settings.Rules = f.encodeOwnRules()
 		it.Revision.Settings.DependsOn = dependencies[m.Name]
 		it.Revision.Settings.FileImages = f.describeFileImages(m.Name)
+		it.Revision.Settings.Input = f.conn.describeInput(charts.MayHaveUpgradeHooks(m.Name))
 		it.ResetsSecretHistory = true
 		it.TakenOver = rollback.ListTakenOver(p.Plan, m, f.set.newHasherForLive())
 		for _, t := range p.takeovers {

@@ -20,8 +20,9 @@ import (
 )
 
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
-// that their objects have an order. It returns the built manifests, and adds its warnings to remarks.
-func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *plan.Findings) ([]builder.Result, error) {
+// that their objects have an order. It returns the built manifests, and adds its warnings to remarks. skipsTypes leaves
+// the fields of built-in kinds to a server, or to a later check.
+func Check(ctx context.Context, loader *input.Loader, s input.Source, skipsTypes bool, remarks *plan.Findings) ([]builder.Result, error) {
 	s.FindUnusedValues = true
 	l, err := loader.Load(s)
 	if err != nil {
@@ -36,9 +37,14 @@ func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *p
 		return nil, err
 	}
 	remarks.Add(loader.Findings...)
-	remarks.Add(input.ListUnusedValues(results)...)
+	remarks.Add(input.ListUnusedValues(results, nil)...)
 	for _, r := range results {
 		remarks.AddCautions(plan.TypeInput, check.Names(r.Objects))
+	}
+	if !skipsTypes {
+		if err := l.CheckTypes(results, remarks); err != nil {
+			return nil, err
+		}
 	}
 	return results, checkOrder(remarks, l, results, &built.Rules)
 }

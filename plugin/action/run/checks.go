@@ -26,7 +26,7 @@ import (
 func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namespaces preflight.Namespaces) plan.Findings {
 	findings := f.releases().WarnAboutOthers(p)
 	findings.Add(f.releases().DescribeRandomValues()...)
-	findings.Add(input.ListUnusedValues(f.results)...)
+	findings.Add(input.ListUnusedValues(f.results, f.set.records)...)
 	findings.Add(preflight.WarnAboutLostObjects(p, f.results)...)
 	findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, p, f.set.hasher)...)
 	replaced := preflight.ListReplaced(p)
@@ -49,6 +49,9 @@ func (f *builtFiles) warnAboutMistakes(ctx context.Context, p *plan.Plan, namesp
 
 // findOlderHeads asks git once about each deployed commit.
 func (f *builtFiles) findOlderHeads(ctx context.Context, deployed []preflight.Deployed) preflight.OlderHeads {
+	if f.recorded != nil { // the run has the deployed commit, whatever repository it runs in
+		return nil
+	}
 	commits := sets.New[git.Commit]()
 	for _, d := range deployed {
 		if d.Commit.Hash != "" {

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/diagnose/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
@@ -30,6 +32,17 @@ func (set *manifestSet) awaitHashKey(ctx context.Context) ([]byte, error) {
 		return set.conn.store.HashKey(ctx, false)
 	}
 	return key, err
+}
+
+// readHashKeyOfRecords gives a run without files its hasher. The key may be missing or forbidden.
+func (set *manifestSet) readHashKeyOfRecords(ctx context.Context) error {
+	key, err := set.awaitHashKey(ctx)
+	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
+	if err != nil && !isUnavailable {
+		return err
+	}
+	set.hasher = state.NewHasher(key, err)
+	return nil
 }
 
 func hasKeyedHashes(rec *state.Record) bool {

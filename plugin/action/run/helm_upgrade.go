@@ -281,7 +281,7 @@ func (h *helmPrediction) hideEditedSecrets(ctx context.Context, d *planner.Draft
 func (h *helmPrediction) listRemarks(p *plan.Plan) (findings plan.Findings) {
 	results := []builder.Result{h.result}
 	findings.Add(preflight.WarnAboutLostObjects(p, results)...)
-	findings.Add(input.ListUnusedValues(results)...)
+	findings.Add(input.ListUnusedValues(results, nil)...)
 	isTracked := func(o *plan.Object) bool { return fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != "" }
 	switch {
 	case len(h.revisions) == 0 && slices.ContainsFunc(p.Objects, isTracked):

@@ -5,6 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
+
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
@@ -41,6 +44,33 @@ func (compared *objectPlan) newIntent(m plan.Manifest) journal.Intent {
 	it.Revision.Settings.RanBefore = rollback.ListJobMarks(compared.Plan, m)
 	it.HasProvider = in.Authoritative
 	return it
+}
+
+// repeatRevision is newIntent for a run without files. It has the commit, the overrides and the rules of an earlier revision.
+func (compared *objectPlan) repeatRevision(m plan.Manifest, r history.Revision) journal.Intent {
+	it := compared.newIntent(m)
+	it.Marks = history.Marks{Hasher: mask.Hasher{Key: compared.set.hasher.Key}} // the hashes of the revision may be guesses
+	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: r.Commit, Time: r.Settings.CommitTime}, HasChanges: r.Uncommitted})
+	it.Revision.FilesDigest = r.FilesDigest
+	it.Revision.Overrides = r.Overrides
+	it.Revision.Leftover = append(it.Revision.Leftover, r.Leftover...)
+	it.Revision.Settings.DefaultNamespace = r.Settings.DefaultNamespace
+	it.Revision.Settings.DeleteHooks = r.Settings.DeleteHooks
+	it.Revision.Settings.Rules = r.Settings.Rules
+	it.Revision.Settings.FileImages = r.Settings.FileImages
+	it.Revision.Settings.Input = r.Settings.Input
+	return it
+}
+
+// describeInput returns history.Settings.Input for a run with the loaded files.
+func (conn *connection) describeInput(mayHaveUpgradeHooks bool) history.Input {
+	switch {
+	case conn.loaded.File.DescribesProject:
+		return history.InputWithGuards
+	case mayHaveUpgradeHooks:
+		return history.InputWithUpgrade
+	}
+	return history.PlainInput
 }
 
 // findMovedIn returns the entries that other manifests have for the objects that are new to a record, and

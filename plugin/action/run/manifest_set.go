@@ -94,6 +94,17 @@ func openManifestSet(ctx context.Context, loader *input.Loader, loaded *input.Lo
 	return conn.newPlanInput(&defaults), nil
 }
 
+// readRecordsAhead starts the requests of a run without files, which needs the histories too.
+func (conn *connection) readRecordsAhead(ctx context.Context, names []string) {
+	environment := conn.loaded.Source.Environment
+	conn.lookup.Reader.ListAhead(ctx)
+	if environment == "" { // otherwise only the records tell the names of the histories
+		conn.earlyHistories = conn.store.WithEarlyHistories(ctx, names)
+	}
+	conn.lookup.Reader.ReadAhead(ctx, names, environment)
+	conn.followTypedNamespace(ctx, targeting.Undo, names)
+}
+
 // followTypedNamespace is records.Lookup.FollowToWrite. It drops the reads that have begun in another namespace.
 func (conn *connection) followTypedNamespace(ctx context.Context, use targeting.Use, names []string) {
 	conn.lookup.FollowToWrite(ctx, use, names)

@@ -3,6 +3,9 @@ package run
 import (
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/images"
@@ -25,6 +28,16 @@ func (f *builtFiles) listOverrides(manifest string) []override.Item {
 			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
 		})
 	})
+}
+
+// hasOtherOverrides reports whether the overrides of a manifest differ from those of its last run.
+func (f *builtFiles) hasOtherOverrides(m plan.Manifest) bool {
+	if f.recorded != nil {
+		return f.recorded.HasOtherImages()
+	}
+	o := f.compareOverrides(m)
+	given := o.Given[:min(len(o.Given), state.MaxOverrides)]
+	return o.HasMissing() || len(override.FindMissing(given, o.LastRun.Overrides)) > 0 || f.releases().HasOtherSetValues(m.Name)
 }
 
 // listDeployedKeys returns the keys of --set and its variants that the charts used in the last run, by manifest.

@@ -64,6 +64,11 @@ func (in *releaseInputs) planAndReview(ctx context.Context) (*ReleasePlan, error
 func (in *releaseInputs) review(ctx context.Context, compared *objectPlan) (*ReleasePlan, error) {
 	f := in.files
 	current := compared.Plan
+	if f.recorded != nil { // it has no files or flags that could be mistaken
+		compared.review.Findings.Add(findUndoneRollbacks(ctx, f.conn.lookup, current, f.set.hasher)...)
+		compared.addEarlierRemarks()
+		return &ReleasePlan{Plan: current, Review: compared.review, compared: compared, files: f, inputs: in}, ctx.Err()
+	}
 	if err := f.checkMovedImages(current); err != nil {
 		return nil, err
 	}

@@ -36,6 +36,8 @@ type builtFiles struct {
 	standIns map[string][]object.Object
 	// ownRules are the rules without the built-in ones.
 	ownRules rules.Config
+	// recorded is nil unless the record replaces the files.
+	recorded *recordedInput
 	// saved may be nil.
 	saved    *SavedPlan
 	images   deployedImages
@@ -80,8 +82,9 @@ type buildOptions struct {
 	helmNamespaces storage.Namespaces
 }
 
-// openFiles loads the manifests of a source, and reads their likely records. It writes nothing.
+// openFiles loads the manifests of a source, and starts the first requests. It writes nothing.
 func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*builtFiles, error) {
+	o.Source.MayUseRecord = b.willPlan
 	loaded, err := loader.Load(o.Source)
 	if err != nil {
 		return nil, err
@@ -113,7 +116,7 @@ func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOpti
 	if b.willPlan && loaded.IsRecorded {
 		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.conn.client) })
 	}
-	return f, f.findTargets(ctx)
+	return f, nil
 }
 
 // prepareForPlan checks the last build against the records, and makes the inputs of the planner.

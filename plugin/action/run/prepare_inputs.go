@@ -30,6 +30,9 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 		f.set.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
+		if rec := f.set.records[r.Manifest]; rec != nil && rec.Exists {
+			r.DemoteFormNotes()
+		}
 		f.set.remarks.Add(preflight.ListBuildWarnings(r)...)
 		f.set.addInput(planner.Input{
 			Manifest:         r.Manifest,

@@ -18,19 +18,7 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 	if err != nil {
 		return nil, err
 	}
-	if err := f.build(ctx); err != nil {
-		return nil, err
-	}
-	err = f.rebuildFor(ctx,
-		f.correctTargets,   // -n doesn't apply to the files, or they continue a record of another name
-		f.dropKeptValues,   // the chart no longer uses a key of --keep-set
-		f.upgradeForImages, // --image names an image that a chart only renders for an upgrade
-		f.completeImages,   // a workload gets the deployed image of another manifest
-	)
-	if err != nil {
-		return nil, err
-	}
-	if err := f.prepareForPlan(ctx, b); err != nil {
+	if err := f.buildInputs(ctx, b); err != nil {
 		return nil, err
 	}
 	if makePlan == nil {
@@ -72,6 +60,29 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 		return err
 	})
 	return p, err
+}
+
+// buildInputs has the reasons that a build shows.
+func (f *builtFiles) buildInputs(ctx context.Context, b buildOptions) error {
+	if f.conn.loaded.IsFromRecord {
+		return f.buildFromRecord(ctx)
+	}
+	if err := f.findTargets(ctx); err != nil {
+		return err
+	}
+	if err := f.build(ctx); err != nil {
+		return err
+	}
+	err := f.rebuildFor(ctx,
+		f.correctTargets,   // -n doesn't apply to the files, or they continue a record of another name
+		f.dropKeptValues,   // the chart no longer uses a key of --keep-set
+		f.upgradeForImages, // --image names an image that a chart only renders for an upgrade
+		f.completeImages,   // a workload gets the deployed image of another manifest
+	)
+	if err != nil {
+		return err
+	}
+	return f.prepareForPlan(ctx, b)
 }
 
 // rebuildFor asks each reason once, and builds again after each that has changed the inputs of a build.

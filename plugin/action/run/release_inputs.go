@@ -29,6 +29,9 @@ type releaseInputs struct {
 }
 
 func (f *builtFiles) gatherInputs(ctx context.Context, o Options) (_ *releaseInputs, err error) {
+	if f.recorded != nil {
+		return f.gatherRecordedInputs(o)
+	}
 	in := &releaseInputs{files: f, options: o, staying: sets.New[object.Ref]()}
 	policy := f.completePolicy(o.Plan)
 	if policy.Prune {

@@ -96,9 +96,7 @@ func (restorer restorePlanner) plan(ctx context.Context, conn *connection) (*res
 	if err != nil {
 		return nil, err
 	}
-	set.hasher = p.restoration.Hasher(restorer.hasher.Hide)
-	set.hasher.IsKeyLost = restorer.hasher.IsKeyLost
-	set.hasher.Secrets = restorer.hasher.Secrets.With(p.restoration.FindInSecrets())
+	set.hasher = newHasherForRestored(p.restoration, restorer.hasher)
 	p.compared, err = restorer.compare(ctx, set, p)
 	if err != nil {
 		return nil, err
@@ -106,6 +104,14 @@ func (restorer restorePlanner) plan(ctx context.Context, conn *connection) (*res
 	set.manifests = p.compared.result.Planner.Manifests // as the rules have revised them
 	p.compared.addEarlierRemarks()
 	return p, nil
+}
+
+// newHasherForRestored hides what the restored objects have hidden, and what the hasher of their files hides.
+func newHasherForRestored(r *rollback.Restoration, ofFiles mask.Hasher) mask.Hasher {
+	hasher := r.Hasher(ofFiles.Hide)
+	hasher.IsKeyLost = ofFiles.IsKeyLost
+	hasher.Secrets = ofFiles.Secrets.With(r.FindInSecrets())
+	return hasher
 }
 
 // newReader returns the reader for the passwords outside a plan. It notes a failed request in readErr.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
@@ -22,7 +21,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
@@ -61,12 +59,7 @@ func readRecordsToRollBack(
 	}
 	set.conn.readHashKeyAhead(ctx)
 	set.conn.client.ReadSchemasAhead(ctx)
-	set.conn.lookup.Reader.ListAhead(ctx)
-	if file.Source.Environment == "" { // otherwise only the records tell the names of the histories
-		set.conn.earlyHistories = set.conn.store.WithEarlyHistories(ctx, names)
-	}
-	set.conn.lookup.Reader.ReadAhead(ctx, names, file.Source.Environment)
-	set.conn.followTypedNamespace(ctx, targeting.Undo, names)
+	set.conn.readRecordsAhead(ctx, names)
 	for _, name := range names {
 		if err := addRecordToRollBack(ctx, set, name, o.Plan.FieldManager); err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
@@ -76,14 +69,7 @@ func readRecordsToRollBack(
 		return nil, err
 	}
 	set.conn.loaded = file.Source.WithoutFiles()
-
-	key, err := set.awaitHashKey(ctx)
-	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
-	if err != nil && !isUnavailable {
-		return nil, err
-	}
-	set.hasher = state.NewHasher(key, err)
-	return set, nil
+	return set, set.readHashKeyOfRecords(ctx)
 }
 
 func addRecordToRollBack(ctx context.Context, set *manifestSet, name, manager string) error {
@@ -225,21 +211,13 @@ func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
 	to := p.steps[i].To
 	compared := p.compared
-	it := compared.newIntent(m)
-	it.Marks = history.Marks{Hasher: mask.Hasher{Key: compared.set.hasher.Key}} // the hashes of the revision may be guesses
-	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, HasChanges: to.Uncommitted})
+	it := compared.repeatRevision(m, to)
 	it.SetCharts(m.Record, to.Charts, to.Settings.Renderings)
 	it.Revision.RollbackFrom = p.steps[i].From.Number
 	it.Revision.RollbackTo = to.Number
-	it.Revision.FilesDigest = to.FilesDigest
-	it.Revision.Overrides = to.Overrides
-	it.Revision.Leftover = append(it.Revision.Leftover, to.Leftover...)
-	it.Revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
-	it.Revision.Settings.DeleteHooks = to.Settings.DeleteHooks
 	it.Revision.Settings.Hooks = p.restoration.DescribeHooks(compared.Plan, m.Name)
-	it.Revision.Settings.Rules = to.Settings.Rules
 	it.Revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
-	it.Revision.Settings.FileImages = to.Settings.FileImages
+	it.Revision.Settings.Input = p.steps[i].From.Settings.Input
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
 	in := *compared.set.findInput(m.Name)

@@ -16,6 +16,9 @@ import (
 // listRules returns the list of apply and diff.
 func (in *releaseInputs) listRules() planner.RuleList {
 	f := in.files
+	if f.recorded != nil {
+		return f.recorded.listRules(f.set)
+	}
 	charts := f.releases()
 	handovers := newHandovers()
 	handovers.YieldsToFailOn = true
@@ -43,6 +46,14 @@ func (in *releaseInputs) listRules() planner.RuleList {
 		releases.AnnounceTakeovers(in.takeovers),
 		f.set.hideSecrets,
 	}
+	return l
+}
+
+// listRules returns the list of apply and diff without files.
+func (r *recordedInput) listRules(set *manifestSet) planner.RuleList {
+	l := planner.ManifestRules().WithHandovers(newHandovers())
+	l.Admit = append(l.Admit, r.RefuseOtherChanges)
+	l.Finish = []planner.Rule{planner.AnnounceKilledRenames, set.hideSecrets}
 	return l
 }
 

@@ -50,24 +50,40 @@ func (f *builtFiles) addValues(r builder.Result, all []history.Override) {
 			if ref, isShown := findShowingObject(r.Objects, f.set.hasher, values.Keys[i]); isShown {
 				o.Value = k.Value
 				o.Reuse.ShownIn = ref
+			} else if !isMasked(r, f.set.hasher, values.Keys[i]) {
+				o.Unshown = k.Value
 			}
 		}
 	}
 }
 
-// findShowingObject returns an object whose recorded body has the value of a key in plain text.
+// findShowingObject returns an object whose record has the value of a key in plain text.
 func findShowingObject(objects []object.Object, hasher mask.Hasher, key override.Key) (object.Ref, bool) {
-	text, isNumber := object.NumberText(key.Typed)
-	if !isNumber {
-		text = key.Value
-	}
+	text := formatValue(key)
 	for _, o := range objects {
-		if !mask.ShowsText(o.Body, text) || state.IsHiddenByAnnotation(o.Body) {
-			continue
-		}
-		if keyed, err := hasher.Keyed(o.Body); err == nil && mask.ShowsText(keyed, text) {
+		if mask.ShowsText(o.Body, text) && isRecordedPlain(o.Body, hasher, text) {
 			return o.Ref(), true
 		}
 	}
 	return object.Ref{}, false
+}
+
+// isMasked reports whether an object or a hook has the value of a key, but only masked.
+func isMasked(r builder.Result, hasher mask.Hasher, key override.Key) bool {
+	text := formatValue(key)
+	return slices.ContainsFunc(r.ListBodies(), func(body map[string]any) bool {
+		return mask.ShowsText(body, text) && !isRecordedPlain(body, hasher, text)
+	})
+}
+
+func isRecordedPlain(body map[string]any, hasher mask.Hasher, text string) bool {
+	keyed, err := hasher.Keyed(body)
+	return err == nil && !state.IsHiddenByAnnotation(body) && (mask.ShowsText(keyed, text) || hasher.Outlines(body).ShowText(text))
+}
+
+func formatValue(key override.Key) string {
+	if text, isNumber := object.NumberText(key.Typed); isNumber {
+		return text
+	}
+	return key.Value
 }

@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +17,7 @@ type habit struct {
 	theirs string
 	// ours are separated by commas. The row applies where one of them exists, and suggests the first such one.
 	ours string
-	// advice replaces the suggestion, unless it is empty.
+	// advice replaces the suggestion, unless it is empty. A translated line gets the flags of one that matches advisedFlags.
 	advice string
 }
 
@@ -43,8 +44,9 @@ var habits = []habit{
 	{"force-unlock unlock", "state unlock", ""},
 	{"lock", "state lock", ""},
 	{"deploy-config", "config defaults", ""},
-	{"rollout/status", "status", `use "status --watch --exit-code --timeout 10m". It only fails at that timeout, and not at the progress deadline`},
-	{"rollout/restart rollout/pause rollout/resume", "status", "there is no equivalent: use kubectl"},
+	{"rollout/status", "status", `leave this step out, because "apply" waits. To wait for another deployer, use "status --watch --exit-code --timeout 10m", which only fails at that timeout`},
+	{"rollout/restart", "apply", `use "apply --restart-stale" for Pods with outdated values of a ConfigMap or Secret, and kubectl for any other restart`},
+	{"rollout/pause rollout/resume", "status", "there is no equivalent: use kubectl"},
 	{"rollout", "status", `use "status --watch --exit-code --timeout 10m" to wait, "history" to list revisions, and "rollback" to return to one`},
 	{"wait", "status", `use "status --watch --exit-code --timeout 30s" to wait until recorded objects are ready. Other conditions and deletions need kubectl wait`},
 	{"workspace env", "apply", "declare environments in the tazuna.yaml, and select one with -e"},
@@ -52,7 +54,7 @@ var habits = []habit{
 	{"test", "apply", `there is no equivalent. "apply" runs spec.tests of the tazuna.yaml, and no test of a chart`},
 	{"create", "apply", `use "init" to start a tazuna.yaml, or "apply" to create objects`},
 	{"repo registry search pull push verify", "apply", "there is no equivalent: use helm for charts and repositories. --chart reads its repositories and logins"},
-	{"taint untaint fmt graph console label edit patch scale", "apply", `there is no equivalent: change the files, and use "apply"`},
+	{"taint untaint fmt graph console label edit patch scale set", "apply", `there is no equivalent: change the files, and use "apply"`},
 
 	// Flags that select.
 	{"--a --app --release --release-name --name-template", "--manifest", ""},
@@ -68,7 +70,7 @@ var habits = []habit{
 	{"--kube-ca-file", "--certificate-authority", ""},
 	{"--kube-insecure-skip-tls-verify", "--insecure-skip-tls-verify", ""},
 	{"--kube-tls-server-name", "--tls-server-name", ""},
-	{"--show-only", "--name", "use --kind and --name, which select objects instead of templates"},
+	{"--show-only", "--name", "there is no equivalent: --kind and --name select objects instead of templates"},
 	{"--target --filter-name", "--name", ""},
 	{"--filter-kind", "--kind", ""},
 	{"--filter-labels --label-selector", "--selector", ""},
@@ -109,14 +111,15 @@ var habits = []habit{
 	// Flags that write.
 	{"--auto-approve --input --non-interactive", "--yes", ""},
 	{"--i --install", "--chart", "remove it, because apply installs a missing release"},
+	{"--record", "--manifest", "remove it, because every run is recorded"},
 	{"--server-side", "--manifest", "remove it, because every apply is server-side"},
 	{"--wait --wait-for-jobs", "--yes", "remove it, because the command waits by default"},
 	{"--apply-timeout --wait-resource-timeout", "--timeout", ""},
 	{"--diff-run", "--dry-run", ""},
-	{"--force", "--recreate", "use --recreate to replace objects that can't be updated, or --force-conflicts to overwrite the fields of others"},
+	{"--force", "--recreate", "use --recreate to replace objects that can't be updated. It overwrites no fields of others"},
 	{"--force", "--yes", "use --yes to skip the question"},
 	{"--sync", "--always-write", "remove it, because only changed objects are written unless you use --always-write"},
-	{"--qps --burst-limit", "--concurrency", "use --concurrency to limit the requests"},
+	{"--qps --burst-limit", "--concurrency", "remove it, because the plugin limits the number of concurrent requests instead"},
 	{"--force-replace --replace", "--recreate", ""},
 	{"--take-ownership --dangerous-override-ownership-of-existing-resources", "--adopt", ""},
 	{"--dangerous-allow-empty-list-of-resources", "--allow-empty", ""},
@@ -147,6 +150,9 @@ var habits = []habit{
 	{"--detailed-exitcode --diff-exit-status", "--yes", `use the command "diff", which exits with 1 for differences and with 2 for an error. --dry-run exits with 0 for differences`},
 	{"--detailed-exitcode --diff-exit-status", "--manifest", "remove it, because diff always exits with 1 for differences and with 2 for an error"},
 }
+
+// advisedFlags matches an advice that begins with the complete flags to use.
+var advisedFlags = regexp.MustCompile(`^use (-[^,]+?)(,| to |$)`)
 
 // foreignValueFlags are the flags of the table whose value may be the next argument. Others have the type of their
 // equivalent, or no value.

@@ -46,7 +46,7 @@ var helmDiffFlags = []helmDiffFlag{
 	{names: "--suppress-secrets -q", advice: "remove it, because Secrets are masked by default"},
 	{names: "--color", advice: "use --color always"},
 	{names: "--no-color", advice: "use --color never"},
-	{names: "--output", takesValue: true, advice: "use --view, or -o for JSON or Markdown. The formats differ from those of helm diff"},
+	{names: "--output", takesValue: true, advice: "there is no equivalent: the formats of --view and -o differ from those of helm diff"},
 	{names: "--suppress --suppress-output-line-regex", takesValue: true, advice: showsAllChanges},
 	{names: "--find-renames -D", takesValue: true, advice: "remove it, because diff pairs generated names by itself"},
 	{names: "--normalize-manifests --strip-trailing-cr", advice: "remove it, because diff compares values and not text"},
@@ -89,7 +89,7 @@ func (t *translation) addHelmDiffFlag(f typedFlag) bool {
 	case f.name == "--debug", isOurs && !hasTheirMeaning:
 		return false
 	case theirs.ours != "" && theirs.takesValue && !f.hasValue: // perhaps an unset variable
-		t.omit(f, "use "+theirs.ours+" with a value")
+		t.omit(f, "use "+theirs.ours+needsValue)
 		t.isUnclear = true
 	case theirs.ours != "":
 		if theirs.ours != f.name {

@@ -19,6 +19,10 @@ type foreignLine struct {
 	renamed   []string
 	arguments []string
 	flags     []typedFlag
+	// tool is the name of the other tool, if the line begins with it.
+	tool string
+	// setsImage is set for kubectl set image.
+	setsImage bool
 	// isHelmDiff is set for a line of the plugin helm-diff.
 	isHelmDiff bool
 }
@@ -67,6 +71,14 @@ func parseWords(line foreignLine, words []string) (foreignLine, bool) {
 				words = words[1:]
 			}
 			line.flags = append(line.flags, f)
+		case !line.cmd.HasParent() && line.tool == "" && isTool(word):
+			line.tool = word
+			line.renamed = append(line.renamed, word+": remove it, because the plugin runs no line of another tool")
+		case !line.cmd.HasParent() && word == "set" && len(words) > 0 && words[0] == "image":
+			line.setsImage = line.enter("diff")
+			words = words[1:]
+		case word == "app-change" && len(words) > 0 && (words[0] == "list" || words[0] == "ls") && line.enter(word):
+			words = words[1:]
 		case !cli.IsGroup(line.cmd):
 			line.arguments = append(line.arguments, word)
 		case !line.enter(word):
@@ -75,6 +87,8 @@ func parseWords(line foreignLine, words []string) (foreignLine, bool) {
 	}
 	return line, !cli.IsGroup(line.cmd)
 }
+
+func isTool(word string) bool { return word == "helm" || word == "kubectl" || word == "kapp" }
 
 // enter moves to a subcommand, and reports whether the word means one. For "get", that depends on the next word.
 func (l *foreignLine) enter(word string) bool {
@@ -140,7 +154,7 @@ func findFlag(cmd *cobra.Command, name string) *pflag.Flag {
 // hasChartArgument reports whether the arguments are Helm's NAME CHART, or only the path of a chart.
 func (l foreignLine) hasChartArgument() bool {
 	chart := l.cmd.Flag("chart")
-	if chart == nil || chart.Hidden || l.cmd.Name() == "destroy" || l.hasFlag("--chart", "--kustomize", "-k", "--filename") {
+	if chart == nil || chart.Hidden || l.setsImage || l.tool == "kubectl" || l.cmd.Name() == "destroy" || l.hasFlag("--chart", "--kustomize", "-k", "--filename") {
 		return false
 	}
 	if len(l.arguments) == 1 {

@@ -2,8 +2,11 @@ package foreign
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -38,7 +41,7 @@ func (v secretVariables) quoteWithoutSecrets(flag, value string) string {
 	case override.FlagSetLiteral, override.FlagVar:
 		return v.quoteAssignments([]string{value})
 	case override.FlagSetJSON:
-		if mask.MayAssignSecret(value, value) { // its keys may be anywhere
+		if mayHaveSecretInJSON(value) {
 			return v.require(strings.TrimRight(flag+"_"+firstKey.FindString(value), "_="))
 		}
 	}
@@ -46,6 +49,23 @@ func (v secretVariables) quoteWithoutSecrets(flag, value string) string {
 		return v.require(flag + "_URL")
 	}
 	return shell.Quote(value)
+}
+
+// mayHaveSecretInJSON is true for a value of --set-json that isn't one KEY=JSON or one object.
+func mayHaveSecretInJSON(text string) bool {
+	key := firstKey.FindString(text)
+	var value any
+	return json.Unmarshal([]byte(text[len(key):]), &value) != nil || mayHaveSecret(strings.TrimSuffix(key, "="), value)
+}
+
+func mayHaveSecret(key string, value any) bool {
+	switch value := value.(type) {
+	case map[string]any:
+		return slices.ContainsFunc(slices.Collect(maps.Keys(value)), func(name string) bool { return mayHaveSecret(key+"."+name, value[name]) })
+	case []any:
+		return slices.ContainsFunc(value, func(item any) bool { return mayHaveSecret(key+"[0]", item) })
+	}
+	return value != nil && mask.MayAssignSecret(key, fmt.Sprint(value))
 }
 
 func (v secretVariables) quoteAssignments(all []string) string {

@@ -20,6 +20,9 @@ func RefuseUnknownCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
+	if !cmd.HasParent() && len(args) > 1 && isTool(args[0]) {
+		args = args[1:]
+	}
 	var known []string
 	for _, sub := range cmd.Commands() {
 		if sub.IsAvailableCommand() {

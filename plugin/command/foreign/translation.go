@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/config"
+
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -39,6 +41,9 @@ func AnswerLines(cmd *cobra.Command, env *cli.Env) {
 	}
 }
 
+// needsValue ends the advice for a flag whose value only the user knows.
+const needsValue = " with a value"
+
 // translation is our form of a foreignLine.
 type translation struct {
 	foreignLine
@@ -47,11 +52,13 @@ type translation struct {
 	// omitted are the flags that words lacks. isUnclear is set if the line can't be translated.
 	omitted   []string
 	isUnclear bool
+	// advised are flags with their values, which the line gets unless it has them.
+	advised   []string
 	variables secretVariables
 }
 
-// translateLine returns the error for a command line with several foreign words, or with a chart as an argument.
-// It returns "" for any other line.
+// translateLine returns the error for a command line with several foreign words, with the name of a tool, or with a chart
+// as an argument. It returns "" for any other line.
 func translateLine(root *cobra.Command, words []string, getenv func(string) string) string {
 	line, isCommand := parseForeignLine(root, words)
 	if !isCommand || slices.Contains(line.arguments, "") {
@@ -71,18 +78,33 @@ func translateLine(root *cobra.Command, words []string, getenv func(string) stri
 		t.addFlag(f)
 	}
 	namesChart := t.hasChartArgument() && mayBeChart(t.arguments[len(t.arguments)-1])
-	if len(t.answers) < 2 && !namesChart {
+	if len(t.answers) < 2 && !namesChart && t.tool == "" && !t.setsImage {
 		return ""
+	}
+	t.addMissing()
+	return t.String()
+}
+
+// addMissing adds what the other tool does without being asked, and the advised flags.
+func (t *translation) addMissing() {
+	for _, flags := range t.advised {
+		if name, _, _ := strings.Cut(flags, " "); !slices.Contains(t.words, name) {
+			t.words = append(t.words, flags)
+		}
 	}
 	deletesInOtherTool := t.hasFlag("-a", "--app") || t.cmd.Name() == "rollback" // a chart needs no flag for that
 	if deletesInOtherTool && !t.predictsHelm() && t.cmd.Flag("prune") != nil && !t.hasFlag("--prune") {
 		t.answer("--prune", "add it to delete the objects that leave the release")
 		t.words = append(t.words, "--prune")
 	}
-	if t.cmd.Flag("yes") != nil && t.hasChartArgument() && !t.hasFlag("--yes", "-y", "--dry-run") {
+	if t.tool == "kubectl" && t.cmd.Flag("yes") != nil {
+		t.answer("the name", "add one for this set of objects")
+		t.words = slices.Insert(t.words, 1, t.variables.require("NAME"))
+	}
+	isForPipeline := t.hasChartArgument() || t.tool == "kubectl"
+	if t.cmd.Flag("yes") != nil && isForPipeline && !t.hasFlag("--yes", "-y", "--dry-run") {
 		t.answer("--yes", "add it in a pipeline, because the command asks first")
 	}
-	return t.String()
 }
 
 // mayBeChart is false for a word that is more likely a second manifest, or a file without its -f.
@@ -114,16 +136,31 @@ func (t *translation) answer(word, text string) {
 
 func (t *translation) omit(f typedFlag, advice string) {
 	t.answer(f.name, advice)
+	if match := advisedFlags.FindStringSubmatch(advice); match != nil && !strings.HasSuffix(advice, needsValue) {
+		if f.value != "false" {
+			t.advised = append(t.advised, match[1])
+		}
+		return
+	}
 	if !slices.Contains(t.omitted, f.name) {
 		t.omitted = append(t.omitted, f.name)
 	}
 }
 
 func (t *translation) addArguments() {
+	if t.setsImage {
+		t.addImages()
+		return
+	}
+	if t.tool == "kubectl" && len(t.arguments) > 0 {
+		t.answer("the arguments", "name a manifest instead of objects. \"status\" lists the manifests")
+		t.isUnclear = true
+		return
+	}
 	if t.hasChartArgument() {
 		last := len(t.arguments) - 1
 		for _, name := range t.arguments[:last] {
-			t.words = append(t.words, t.variables.quoteWithoutSecrets("", name))
+			t.words = append(t.words, t.quoteName(name))
 		}
 		t.answer("the chart", "name it with --chart")
 		t.words = append(t.words, "--chart", t.variables.quoteWithoutSecrets("chart", t.arguments[last]))
@@ -142,6 +179,15 @@ func (t *translation) addArguments() {
 	}
 }
 
+// quoteName returns a valid name for the manifest of an app or a release, which may have dots.
+func (t *translation) quoteName(name string) string {
+	if near := config.CorrectName(name); near != name && config.CheckName(near) == nil {
+		t.answer("the name", "use "+near+", because that of a manifest has only a-z, 0-9 and '-'")
+		return near
+	}
+	return t.variables.quoteWithoutSecrets("", name)
+}
+
 func (t *translation) addFlag(f typedFlag) {
 	if t.predictsHelm() && t.addHelmDiffFlag(f) {
 		return
@@ -154,11 +200,11 @@ func (t *translation) addFlag(f typedFlag) {
 	case findFlag(t.cmd, f.name) != nil:
 		t.keep(f.name, f)
 	case equivalent != "" && slices.Contains(strings.Fields(foreignSwitches), f.longName()):
-		t.omit(f, "use "+equivalent+" with a value")
+		t.omit(f, "use "+equivalent+needsValue)
 	case t.canMeanAllReleases(f) && !f.hasValue:
 		t.omit(f, "there is no equivalent")
 	case equivalent != "" && !f.hasValue && findFlag(t.cmd, equivalent).NoOptDefVal == "": // perhaps an unset variable
-		t.omit(f, "use "+equivalent+" with a value")
+		t.omit(f, "use "+equivalent+needsValue)
 		t.isUnclear = true
 	case equivalent != "":
 		t.answer(f.name, "use "+equivalent)
@@ -205,7 +251,7 @@ func (t *translation) keep(name string, f typedFlag) {
 	case ours.NoOptDefVal != "":
 		t.words = append(t.words, name+"="+value)
 	case ours.Name == "manifest" && len(t.arguments) == 0:
-		t.words = slices.Insert(t.words, 1, value)
+		t.words = slices.Insert(t.words, 1, t.quoteName(f.value))
 	default:
 		t.words = append(t.words, name, value)
 	}

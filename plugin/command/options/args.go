@@ -81,9 +81,9 @@ func isForgottenFlag(cmd *cobra.Command, word string) bool {
 	}
 	kustomize := cmd.Flag("kustomize")
 	needsFiles := kustomize != nil && !kustomize.Hidden
-	hasFiles := slices.ContainsFunc([]string{"filename", "kustomize", "chart"}, cmd.Flags().Changed) ||
+	hasInput := slices.ContainsFunc([]string{"filename", "kustomize", "chart", "image"}, cmd.Flags().Changed) ||
 		!input.Source{}.IsEmpty()
-	return needsFiles && !hasFiles
+	return needsFiles && !hasInput
 }
 
 // SetFromArgument sets the flag that an argument stands for.

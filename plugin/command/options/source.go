@@ -68,7 +68,8 @@ func AddBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil,
-		"Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag",
+		"Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag. "+
+			"Without files, diff, plan and apply change the recorded objects",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.DependsOnManifests, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("Replace an image in all containers: NAME:TAG"))
 	f.StringSliceVar(&o.Values, override.FlagValues, nil,

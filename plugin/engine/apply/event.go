@@ -61,7 +61,7 @@ type Event struct {
 	Ready bool
 	// IsSuspended is set for the EventReady of a Job that passes although it hasn't finished.
 	IsSuspended bool
-	// IsRoutine is set for an EventWaiting that names no fault. Lines of progress leave it out.
+	// IsRoutine is set for an EventWaiting that names no fault, and for an EventReady without a wait. Lines of progress leave it out.
 	IsRoutine bool
 	// Stuck is set if the new Pods of the object keep failing, see wait.StuckPolicy.
 	Stuck bool

@@ -93,8 +93,8 @@ type node struct {
 	mayBeWritten bool
 	unready      bool // the object failed during the wait
 	// These are facts from the waiter's reports.
-	isStuck, isUnconfirmed, lacksAddress, isUndone, isReopened, isSuspended bool
-	trouble                                                                 trouble
+	hasWaited, isStuck, isUnconfirmed, lacksAddress, isUndone, isReopened, isSuspended bool
+	trouble                                                                            trouble
 	// isRestored is set if the run has restored the object after a failed exchange.
 	isRestored bool
 	// interrupted is set if an interrupt or failFast ended the wait.

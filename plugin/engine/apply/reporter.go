@@ -59,7 +59,9 @@ func (r *reporter) newEvent(n *node, t EventType, why explanation) Event {
 	}
 	e.Differences = why.differences
 	e.IsSuspended = t == EventReady && n.isSuspended
+	e.IsRoutine = t == EventReady && n.written && !n.hasWaited && !n.isSuspended && why.reason == ""
 	if t == EventWaiting {
+		n.hasWaited = true
 		e.Inspect = r.inspector(n)
 	}
 	if !n.started.IsZero() {

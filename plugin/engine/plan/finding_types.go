@@ -41,4 +41,7 @@ const (
 	RiskMajorVersion Risk = "major-version"
 	RiskPermission   Risk = "permission"
 	RiskLostField    Risk = "lost-field"
+	RiskExposure     Risk = "exposure"
+	RiskLowLimit     Risk = "low-limit"
+	RiskWrongField   Risk = "wrong-field"
 )

@@ -110,6 +110,8 @@ type Repair struct {
 	Outdated int
 	// HasOnlyMoves is set if the record only loses objects to other manifests.
 	HasOnlyMoves bool
+	// IsRoutine is set if the reason changes no decision.
+	IsRoutine bool
 }
 
 // IsNeeded reports whether the record must be written.

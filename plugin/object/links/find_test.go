@@ -13,7 +13,7 @@ func TestDevicesAttributesAndCertificatesAreKept(t *testing.T) {
 	for source, kept := range map[string]string{
 		"apiVersion: v1, kind: Pod, spec: {resourceClaims: [{name: a, resourceClaimName: gpu}]}":         "ResourceClaim shop/gpu",
 		"apiVersion: v1, kind: Pod, spec: {resourceClaims: [{name: a, resourceClaimTemplateName: gpu}]}": "ResourceClaimTemplate shop/gpu",
-		"apiVersion: v1, kind: PersistentVolumeClaim, spec: {volumeAttributesClassName: fast}": "VolumeAttributesClass fast",
+		"apiVersion: v1, kind: PersistentVolumeClaim, spec: {volumeAttributesClassName: fast}":           "VolumeAttributesClass fast",
 
 		"apiVersion: gateway.networking.k8s.io/v1, kind: ListenerSet, spec: {listeners: [{tls: {certificateRefs: [{name: tls}]}}]}": "Secret shop/tls",
 	} {

@@ -41,7 +41,7 @@ var (
 	resourceClaim         = inGroup(resourceGroup, "ResourceClaim")
 	resourceClaimTemplate = inGroup(resourceGroup, "ResourceClaimTemplate")
 	storageClass          = inGroup("storage.k8s.io", "StorageClass")
-	attributesClass = inGroup("storage.k8s.io", "VolumeAttributesClass")
+	attributesClass       = inGroup("storage.k8s.io", "VolumeAttributesClass")
 	ingressClass          = inGroup(networking, "IngressClass")
 	gatewayClass          = inGroup(gatewayAPI, "GatewayClass")
 	webhooks              = kinds.ListWebhookConfigurations()

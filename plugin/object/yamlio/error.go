@@ -31,7 +31,7 @@ type Finding struct {
 	// TooLarge marks a document that exceeds a limit.
 	TooLarge bool
 
-	isTypo bool
+	isTypo, isForm bool
 }
 
 // Severity is "error" or "warning".
@@ -56,7 +56,7 @@ func (f Finding) String() string {
 
 // Warning returns the finding as a warning about the input.
 func (f Finding) Warning() object.Warning {
-	return object.Warning{Origin: f.origin(), Text: joinParts(f.Key, f.Text), IsMistake: f.IsMistake}
+	return object.Warning{Origin: f.origin(), Text: joinParts(f.Key, f.Text), IsMistake: f.IsMistake, IsForm: f.isForm}
 }
 
 func (f Finding) origin() object.Origin {

@@ -65,7 +65,9 @@ func (r *Reader) refuse(n *Node, at *path, format string, args ...any) {
 func (r *Reader) warnAboutMistake(n *Node, at *path, format string, args ...any) {
 	if r.Dialect.hasObjects() && !r.reported[n] {
 		r.markReported(n)
-		r.Warn(n, at.String(), format, args...)
+		f := r.Finding(n.Line, at.String(), format, args...)
+		f.isForm = true
+		r.Warnings = append(r.Warnings, f)
 	}
 }
 

@@ -15,7 +15,7 @@ var (
 	listQuestion   = regexp.MustCompile(`\bhook["',\\ ]+list\b|Found \S+ items`)
 	configQuestion = regexp.MustCompile(`["'\x60\[(]hook["',\\ ]+config["'\x60\])]|\bhook\\ config\b`)
 	// hookWord matches the first argument alone, as in case $1 in hook).
-	hookWord    = regexp.MustCompile(`["']hook["']|= hook\b|\bhook\)|\bhook config\b`)
+	hookWord      = regexp.MustCompile(`["']hook["']|= hook\b|\bhook\)|\bhook config\b`)
 	shellQuestion = regexp.MustCompile(`--config|__config__`)
 )
 

@@ -1,13 +1,14 @@
 package release
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 

@@ -30,7 +30,7 @@ type History interface {
 	FindApplied(ref object.Ref) map[string]any
 	// ListWorkloads returns the recorded workloads of the release. It is empty if the record has further releases.
 	ListWorkloads(release helm.Key) []object.Ref
-	// HasOtherInputs reports whether the last apply had another chart or other values than r.Inputs.
+	// HasOtherInputs reports whether the last apply had another chart or other values than r.Inputs, or is unknown.
 	HasOtherInputs(r Release) bool
 }
 
@@ -182,6 +182,7 @@ func (m modes) renderAs(ctx context.Context, revision int, upgrade bool, inputs 
 	all.releases[0].Revision = revision
 	all.releases[0].Inputs = inputs
 	all.releases[0].HookSamples = hookSamples
+	all.releases[0].MayGainUpgradeHooks = !upgrade && m.asksForMode() && m.mentionsAny(string(helm.PreUpgrade), string(helm.PostUpgrade))
 	return all, nil
 }
 

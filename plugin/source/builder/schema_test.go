@@ -30,7 +30,9 @@ spec:
   failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and
-  environments: {prod: {context_matches: [^prod-], context_match_mode: or, context: prod-eu, namespace: shop, recordNamespace: shop, cluster: 5f0c, vars: {tag: "1.0"}}}
+  serverMatches: ['https://.*']
+  clusterUID: 5f0c
+  environments: {qa: {contextMatches: [qa], contextMatchMode: or, serverMatches: ['https://qa'], clusterUID: 5f0c}, prod: {context_matches: [^prod-], context_match_mode: or, context: prod-eu, namespace: shop, recordNamespace: shop, cluster: 5f0c, vars: {tag: "1.0"}}}
   rules: []
   tests:
   - {type: ExistNonExist, existNonExist: {resource: {apiVersion: v1, kind: Pod}, namespace: a, name: b, shouldExist: true}}

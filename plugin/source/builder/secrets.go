@@ -19,8 +19,11 @@ func FindInSecrets(results []Result) *mask.Secrets {
 
 // NewFlagJudge returns the judge for the values that a manifest was built with.
 func (r Result) NewFlagJudge(values override.Values) mask.FlagJudge {
-	return mask.NewFlagJudge(values.Merged(), listBodies(r.Objects, r.Releases), r.Secrets)
+	return mask.NewFlagJudge(values.Merged(), r.ListBodies(), r.Secrets)
 }
+
+// ListBodies returns the objects and the hooks.
+func (r Result) ListBodies() []map[string]any { return listBodies(r.Objects, r.Releases) }
 
 // findSecrets returns the value of Result.Secrets.
 func (b Builder) findSecrets(built content) *mask.Secrets {

@@ -165,6 +165,13 @@ type Result struct {
 	Claimed map[object.Ref]Place
 }
 
+// DemoteFormNotes makes details of the warnings about the form of the files, which would accompany every release.
+func (r *Result) DemoteFormNotes() {
+	for i, w := range r.Warnings {
+		r.Warnings[i].IsDetail = w.IsDetail || w.IsForm
+	}
+}
+
 // Disputes returns a *DuplicateError for each object in Claimed, in the order of the
 // objects. It is for callers that create no plan. A plan refuses these objects itself.
 func (r Result) Disputes() error {
@@ -264,6 +271,8 @@ type Release struct {
 	FindRevisionUsers func(ctx context.Context) ([]object.Ref, error)
 	// UpgradeHooks are the hooks as an upgrade renders them. They are only set for a comparison of files.
 	UpgradeHooks []helm.Hook
+	// MayGainUpgradeHooks is set for an installation whose chart may render such hooks only in an upgrade.
+	MayGainUpgradeHooks bool
 	// UpgradeImages are the names of the images in an upgrade. They are only set for an installed release that is
 	// still rendered as an installation.
 	UpgradeImages []string

@@ -1,13 +1,14 @@
 package config
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
-	"slices"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/yamlio"
 )
@@ -187,7 +188,7 @@ func (g guard) check(selected string) error {
 		Line:        g.Line,
 		Environment: g.Environment,
 		Selected:    selected,
-		Key: g.Key,
+		Key:         g.Key,
 		Patterns:    g.Patterns,
 		Mode:        g.Mode,
 	}

@@ -10,17 +10,17 @@ import (
 
 func TestGuardsOfTheOriginal(t *testing.T) {
 	for spec, isAllowed := range map[string]bool{
-		"contextMatches: [staging, 'preprod-.*']":                             true,
-		"contextMatches: [prod-east]":                                         false,
-		"contextMatches: ['pre.*', '.*west'], contextMatchMode: and":          false,
-		"serverMatches: ['https://k8s\\.example']":                            true,
-		"serverMatches: ['https://k8s']":                                      false,
-		"clusterUID: one":                                                     true,
-		"clusterUID: two":                                                     false,
-		"clusterUID: two, environments: {live: {clusterUID: one}}":            true,
-		"clusterUID: two, environments: {live: {contextMatches: ['pre.*']}}":  true,
-		"clusterUID: two, environments: {live: {vars: {a: b}}}":               false,
-		"contextMatches: ['pre.*'], environments: {live: {clusterUID: two}}":  false,
+		"contextMatches: [staging, 'preprod-.*']":                              true,
+		"contextMatches: [prod-east]":                                          false,
+		"contextMatches: ['pre.*', '.*west'], contextMatchMode: and":           false,
+		"serverMatches: ['https://k8s\\.example']":                             true,
+		"serverMatches: ['https://k8s']":                                       false,
+		"clusterUID: one":                                                      true,
+		"clusterUID: two":                                                      false,
+		"clusterUID: two, environments: {live: {clusterUID: one}}":             true,
+		"clusterUID: two, environments: {live: {contextMatches: ['pre.*']}}":   true,
+		"clusterUID: two, environments: {live: {vars: {a: b}}}":                false,
+		"contextMatches: ['pre.*'], environments: {live: {clusterUID: two}}":   false,
 		"minimumSupportedTazunaVersion: 99.0.0, contextMatches: ['preprod.*']": true,
 	} {
 		o := withTypes()

@@ -51,8 +51,8 @@ func TestParse(t *testing.T) {
 			APIVersion: APIVersion,
 			Kind:       Kind,
 			Spec: Spec{
-				ContextMatches:                []string{"^kind-", "-staging$"},
-				ContextMatchMode:              MatchAnd,
+				ContextMatches:   []string{"^kind-", "-staging$"},
+				ContextMatchMode: MatchAnd,
 				Manifests: []Manifest{
 					{
 						Name: "ingress", Description: "the way in", Type: "kustomize",
@@ -112,8 +112,8 @@ const accMerge = `spec:
 
 func TestParseRefusesInvalidFiles(t *testing.T) {
 	tests := map[string]struct {
-		text    string
-		want    []string
+		text string
+		want []string
 	}{
 		"nothing":           {text: "# empty\n", want: []string{"tazuna.yaml: the file is empty: wanted a Tazuna document with a spec"}},
 		"no YAML":           {text: "spec:\n  a: [\n", want: []string{"tazuna.yaml:2: not YAML: did not find expected node content"}},

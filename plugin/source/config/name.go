@@ -44,11 +44,16 @@ func wellFormed(name string) bool {
 // suggestName suggests a similar valid name. The original tazuna once allowed capitals
 // and underscores, so existing files may contain them.
 func suggestName(name string) string {
-	near := strings.Trim(strings.NewReplacer("_", "-", ".", "-", " ", "-").Replace(strings.ToLower(name)), "-")
+	near := CorrectName(name)
 	if near == "" || !wellFormed(near) {
 		return ""
 	}
 	return fmt.Sprintf("; try %q", near)
+}
+
+// CorrectName replaces the characters that names often have, but that of a manifest can't.
+func CorrectName(name string) string {
+	return strings.Trim(strings.NewReplacer("_", "-", ".", "-", " ", "-").Replace(strings.ToLower(name)), "-")
 }
 
 func (r Reader) namespace(n *yamlio.Node, at string) string {

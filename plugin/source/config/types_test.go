@@ -25,4 +25,3 @@ func testTypes() []Type {
 }
 
 func withTypes() LoadOptions { return LoadOptions{Types: testTypes()} }
-

@@ -84,6 +84,9 @@ type Chart struct {
 	RollbackHooks []string `json:"rollbackHooks,omitempty"`
 }
 
+// valuesFlag is the Flag of an Override that is a file.
+const valuesFlag = "values"
+
 // Override is one image of --image, one file of --values, or one key of --set or one of its variants.
 type Override struct {
 	Flag string `json:"flag"`
@@ -95,6 +98,8 @@ type Override struct {
 	// Value is that of a key, if it may be stored. It is optional in format 5, as is Reuse.
 	Value json.RawMessage `json:"value,omitempty"`
 	Reuse Reuse           `json:"reuse,omitzero"`
+	// Unshown is a value that no object has. It only becomes Value if the history has it already.
+	Unshown json.RawMessage `json:"-"`
 	// Source is zero if the user has typed the flag.
 	Source ImageSource `json:"source,omitzero"`
 }
@@ -146,6 +151,10 @@ type Settings struct {
 	DeleteHooks      []state.ReleaseHooks `json:"deleteHooks,omitempty"`
 	// Rules are the user's rules as a document of kapp's Config.
 	Rules string `json:"rules,omitempty"`
+	// Input is the type of the last input with files. It is optional in format 5.
+	Input Input `json:"input,omitempty"`
+	// SetImages has the names of the images that a run without files has set. It is optional in format 5.
+	SetImages []string `json:"setImages,omitempty"`
 	// RecreateRuns is set if the run recreated changed Jobs, as runs of a tazuna.yaml do.
 	RecreateRuns bool `json:"recreateRuns,omitempty"`
 	// RestartsStale is set if the run had --restart-stale. It is optional in format 5.
@@ -185,6 +194,16 @@ type Settings struct {
 	// Unfinished is zero once the run has succeeded.
 	Unfinished Unfinished `json:"unfinished,omitzero"`
 }
+
+// Input tells what a run without files would skip. It is empty if that is unknown.
+type Input string
+
+// The types of inputs.
+const (
+	PlainInput       Input = "plain"
+	InputWithGuards  Input = "tazuna.yaml"
+	InputWithUpgrade Input = "upgrade-hooks"
+)
 
 // Unfinished has the facts that a later run needs to undo a failed or interrupted one.
 type Unfinished struct {

@@ -6,8 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
+	"strings"
+
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -108,7 +109,7 @@ func (w *Writer) Import(r Revision, entries []state.Entry) {
 }
 
 // Begin adds a running revision. planned are the entries that the
-// record will have. If the run writes no object, and has the objects, charts and images of the last revision,
+// record will have. If the run writes no object, and has the objects, charts and overrides of the last revision,
 // it gets no revision, unless that revision isn't good.
 func (w *Writer) Begin(r Revision, planned []state.Entry) {
 	w.planned = planned
@@ -117,10 +118,11 @@ func (w *Writer) Begin(r Revision, planned []state.Entry) {
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
 	hasChanges := r.Counts != (Counts{}) || changes != (Counts{})
 	differsFromLast := exists &&
-		(last.HasRunFailed() || w.needsRevision || hasOtherCharts(last, r) || hasOtherImages(last, r))
+		(last.HasRunFailed() || w.needsRevision || hasOtherCharts(last, r) || hasOtherOverrides(last, r))
 	if hasChanges || differsFromLast {
 		r.Number = w.record.Record().LastRun.Revision + 1
 		r.Result = Running
+		r.Overrides = h.continueValues(r.Overrides)
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number
 	}
@@ -155,9 +157,18 @@ func hasOtherCharts(last, next Revision) bool {
 		!slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
 }
 
-// hasOtherImages reports whether the overrides of images differ. They may only concern a hook.
-func hasOtherImages(last, next Revision) bool {
-	return !maps.Equal(last.ListImages(), next.ListImages())
+// hasOtherOverrides ignores the paths and the contents of values files, since each run may write a temporary one.
+func hasOtherOverrides(last, next Revision) bool {
+	identify := func(r Revision) (all []string) {
+		for _, o := range r.Overrides {
+			if o.Flag == valuesFlag {
+				o = Override{Flag: o.Flag}
+			}
+			all = append(all, strings.Join([]string{o.Flag, o.Key, o.Image, o.Hash}, " "))
+		}
+		return slices.Sorted(slices.Values(all))
+	}
+	return !slices.Equal(identify(last), identify(next))
 }
 
 // MarkEnd makes the current entries the objects of the revision. Later changes of the record, such as

@@ -57,7 +57,7 @@ func (all timeline) readValues(rec *state.Record, found *Overrides) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if !wasDropped(rec, values[key].Item()) {
+		if !WasDropped(rec, values[key].Item()) {
 			found.Values = append(found.Values, values[key])
 		}
 	}
@@ -93,8 +93,9 @@ func (v Value) equals(other Value) bool {
 	return v.Flag == other.Flag && v.Hash == other.Hash && bytes.Equal(v.Value, other.Value)
 }
 
-// wasDropped reports whether a later run has found all objects unchanged without a key. Such a run stores no revision.
-func wasDropped(rec *state.Record, item override.Item) bool {
+// WasDropped reports whether a later run has found all objects unchanged without an override, and has stored no
+// revision. Records of formats 4 and 5 may have such a run.
+func WasDropped(rec *state.Record, item override.Item) bool {
 	names := rec.LastRun.Overrides
 	isComplete := rec.LastRun.RecordOnly && namesAllOverrides(rec) && len(names) < state.MaxOverrides
 	return isComplete && len(override.FindMissing([]string{item.String()}, names)) > 0

@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
@@ -23,8 +22,8 @@ type AmendmentType int
 const (
 	// ConfirmReady stores a good revision after a run that has failed, or ended while it waited.
 	ConfirmReady AmendmentType = iota
-	// DropOverrides forgets an override that the files no longer need. Otherwise the next change would get a warning about it.
-	DropOverrides
+	// StoreOverrides stores a revision for other overrides that have changed no object, such as a pinned version.
+	StoreOverrides
 	// EndJobs stores the ends of Jobs, since Kubernetes deletes these Jobs after their TTL.
 	EndJobs
 	// HidePasswords replaces the plain passwords of a record and its history.
@@ -101,13 +100,13 @@ func omitsOpenWork(p *plan.Plan, manifest string) bool {
 	return p.Partial(manifest) || slices.ContainsFunc(p.Omitted, isAwaited)
 }
 
-// ListOverrideDrops may only be called after a success. lacking has the selected manifests that got fewer overrides than
-// in their last run.
-func (r FinishedRun) ListOverrideDrops(lacking sets.Set[string]) (all []Amendment) {
+// ListOverrideChanges may only be called after a success. differing has the selected manifests that got other overrides
+// than in their last run. ListConfirmations decides about one with failed changes, since the revision is a good one.
+func (r FinishedRun) ListOverrideChanges(differing sets.Set[string]) (all []Amendment) {
 	for _, m := range r.ListUnwritten() {
-		isSettled := m.Record.Exists && m.Record.LastRun.Result != state.ResultRunning
-		if lacking.Has(m.Name) && isSettled && !r.Plan.HasChanges(m.Name) && !r.Plan.Partial(m.Name) {
-			all = append(all, Amendment{Type: DropOverrides, Manifest: m})
+		isSettled := m.Record.Exists && m.Record.LastRun.Result != state.ResultRunning && !r.hasFailedBefore(m)
+		if differing.Has(m.Name) && isSettled && !r.Plan.HasChanges(m.Name) && !r.Plan.Partial(m.Name) {
+			all = append(all, Amendment{Type: StoreOverrides, Manifest: m})
 		}
 	}
 	return all
@@ -159,7 +158,7 @@ func (r FinishedRun) findJobEnd(o *plan.Object) readiness.JobEnd {
 // passwords still count then.
 func (a Amendment) IsOvertaken(now *state.Record) bool {
 	planned := a.Manifest.Record
-	isOfResult := a.Type == ConfirmReady || a.Type == DropOverrides
+	isOfResult := a.Type == ConfirmReady || a.Type == StoreOverrides
 	return isOfResult && now.Revision() != planned.Revision() && !IsExpectedChange(planned, now)
 }
 
@@ -182,10 +181,9 @@ func (a Amendment) DescribeFailure(err error) plan.Finding {
 	switch a.Type {
 	case ConfirmReady:
 		return plan.Warning(plan.TypeHistory, "manifest %s: the history doesn't know that its objects are ready now: %v", name, err).In(name)
-	case DropOverrides:
-		return plan.Note(plan.TypeHistory,
-			"manifest %s: the record keeps the overrides of the last run, so the next change may get the warning %s: %v",
-			name, failon.TypeDroppedOverride, err).In(name)
+	case StoreOverrides:
+		return plan.Warning(plan.TypeHistory, "manifest %s: the next run will know the overrides of the last run, and not these: %v",
+			name, err).In(name)
 	case HidePasswords:
 		return plan.Note(plan.TypeSecret, "manifest %s: its record or history may still have passwords in plain text: %v", name, err).In(name)
 	default:

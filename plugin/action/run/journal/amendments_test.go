@@ -83,7 +83,7 @@ func TestGoodRevisionFollowsAnOpenRun(t *testing.T) {
 	}
 }
 
-func TestOverrideIsOnlyDroppedWithoutAChange(t *testing.T) {
+func TestOverridesAreOnlyAmendedWithoutAChange(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*FinishedRun)
 		want   int
@@ -94,12 +94,13 @@ func TestOverrideIsOnlyDroppedWithoutAChange(t *testing.T) {
 		"an omitted one differs": {func(r *FinishedRun) { r.Plan.Omitted = []*plan.Object{{Manifest: "shop", Op: plan.OpUpdate}} }, 0},
 		"the run has written it": {func(r *FinishedRun) { r.Written = sets.New("shop") }, 0},
 		"another run is active":  {func(r *FinishedRun) { r.Plan.Manifests[0].Record.LastRun.Result = state.ResultRunning }, 0},
+		"it has failed changes":  {func(r *FinishedRun) { r.Plan.Manifests[0].Record.LastRun.HasFailedChanges = true }, 0},
 		"no record":              {func(r *FinishedRun) { r.Plan.Manifests[0].Record.Exists = false }, 0},
 	} {
 		r := newFinishedRun(state.Run{Result: state.ResultDone})
 		c.change(&r)
-		assert.Len(t, r.ListOverrideDrops(sets.New("shop")), c.want, name)
-		assert.Empty(t, r.ListOverrideDrops(sets.New("other")), name)
+		assert.Len(t, r.ListOverrideChanges(sets.New("shop")), c.want, name)
+		assert.Empty(t, r.ListOverrideChanges(sets.New("other")), name)
 	}
 }
 

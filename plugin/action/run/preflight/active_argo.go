@@ -1,11 +1,12 @@
 package preflight
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"fmt"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"

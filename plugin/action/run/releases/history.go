@@ -82,7 +82,7 @@ func (h history) HelmRevision(ctx context.Context, r builder.Release) (int, erro
 // HasOtherInputs implements builder.History.
 func (h history) HasOtherInputs(r builder.Release) bool {
 	last, recorded := findRendering(h.set.Records[h.manifest], r)
-	return recorded && h.set.Selected[h.manifest] && last.Inputs != r.Inputs
+	return h.set.Selected[h.manifest] && (!recorded || last.Inputs != r.Inputs)
 }
 
 // findRendering returns the last rendering of a release. rec may be nil.
@@ -140,6 +140,7 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 			Chart:      r.Chart.Name,
 			Version:    r.Chart.Version,
 		}
+		next.UnusedValues = s.hashUnusedValues(manifest, r)
 		if !r.Exists && s.Listed[newKey(r)] > 0 { // this chart doesn't read the revision, but a later version may
 			next.Revision = max(next.Revision, s.Listed[newKey(r)]+1)
 		}
@@ -172,4 +173,18 @@ func baseNames(paths []string) (names []string) {
 		names = append(names, filepath.Base(path))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+// maxUnusedValues limits the size of a rendering.
+const maxUnusedValues = 200
+
+// hashUnusedValues keeps the recorded hashes for the same inputs, since a build then doesn't look for unused keys.
+func (s Set) hashUnusedValues(manifest string, r builder.Release) (hashes []string) {
+	if last, recorded := findRendering(s.Records[manifest], r); recorded && last.Inputs == r.Inputs {
+		return last.UnusedValues
+	}
+	for _, note := range r.UnusedValues[:min(len(r.UnusedValues), maxUnusedValues)] {
+		hashes = append(hashes, state.HashUnusedValue(note))
+	}
+	return hashes
 }

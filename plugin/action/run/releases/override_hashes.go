@@ -160,3 +160,21 @@ func listChangedKeys(recorded map[string]string, hash func(key string) string, o
 	}
 	return changed
 }
+
+// HasOtherSetValues reports whether a key of --set or its variants has another value than the record knows.
+func (s Set) HasOtherSetValues(manifest string) bool {
+	result, _ := s.findResult(manifest)
+	for _, r := range result.Releases {
+		last, _ := s.Records[manifest].Rendering(r.Name, r.Namespace)
+		now := s.hashOverrides(r)
+		if last.Overrides == nil || now == nil || now.KeyID != last.Overrides.KeyID {
+			continue
+		}
+		for name, hashes := range now.Hashes {
+			if !isValuesFile(name) && !maps.Equal(hashes, last.Overrides.Hashes[name]) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -2,6 +2,11 @@ package releases
 
 import (
 	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -66,4 +71,19 @@ func (t Takeover) Revision(hasher mask.Hasher) (revisions.Revision, []state.Entr
 		entries = append(entries, e)
 	}
 	return r, entries
+}
+
+// MayHaveUpgradeHooks reports whether the next upgrade of a manifest's charts may run a hook.
+func (s Set) MayHaveUpgradeHooks(manifest string) bool {
+	result, _ := s.findResult(manifest)
+	return slices.ContainsFunc(result.Releases, func(r builder.Release) bool {
+		return r.MayGainUpgradeHooks || slices.ContainsFunc(r.Hooks, helm.Hook.IsForUpgrade)
+	})
+}
+
+// MayHaveUpgradeHooks is also true after an installation, since Helm has then stored no rendering of an upgrade.
+func (t Takeover) MayHaveUpgradeHooks() bool {
+	return t.stored.Revision <= 1 || slices.ContainsFunc(t.stored.Hooks, func(hook object.Object) bool {
+		return strings.Contains(fields.TextAt(hook.Body, "metadata", "annotations", helm.HookAnnotation), "-upgrade")
+	})
 }

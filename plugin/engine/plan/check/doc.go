@@ -4,7 +4,8 @@
 // [Fields] finds unknown fields, values of the wrong type, missing required fields and
 // values outside of an enum. The validator of kube-openapi, which the API server uses for
 // custom resources, judges each value. This package finds the schema of each value, and
-// returns the place of each fault. [Names] finds forbidden names, for commands without a cluster.
+// returns the place of each fault. For commands without a cluster, [Names] finds forbidden names, and [Types]
+// compares built-in kinds with their Go types.
 //
 // # Invariants
 //

@@ -1,14 +1,15 @@
 package deletion
 
 import (
-	"k8s.io/apimachinery/pkg/util/sets"
+	"context"
 	"slices"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
-	"context"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"

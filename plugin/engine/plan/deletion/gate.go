@@ -92,7 +92,7 @@ func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
 		plan:            p,
 		cascades:        map[*plan.Object]cascade{},
 		censuses:        map[*plan.Object]*sortedMembers{},
-		dataDeleters: map[*plan.Object]kinds.DataDeleter{},
+		dataDeleters:    map[*plan.Object]kinds.DataDeleter{},
 		byproducts:      map[*plan.Object][]object.Ref{},
 		failures:        map[*plan.Object]error{},
 		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),

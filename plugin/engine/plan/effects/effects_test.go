@@ -72,8 +72,8 @@ func TestRestart(t *testing.T) {
 		"zero":              {files: deployment, edits: texts("replicas: 2", "replicas: 0"), want: texts("warning Deployment n/web stops all 2 Pods: replicas is 0")},
 		"replaced":          {files: deployment, edits: image, replaces: true, want: texts("warning Deployment n/web stops all 2 Pods before a new one starts: it is replaced")},
 		"all at once":       {files: web("DaemonSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning DaemonSet n/web stops all 3 Pods at once: maxUnavailable allows that")},
-		"set at once": {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning StatefulSet n/web stops all 2 Pods at once: maxUnavailable allows that")},
-		"recreated set": {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {type: Recreate}"), want: texts("warning StatefulSet n/web stops all 2 Pods before a new one starts: its strategy is Recreate")},
+		"set at once":       {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning StatefulSet n/web stops all 2 Pods at once: maxUnavailable allows that")},
+		"recreated set":     {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {type: Recreate}"), want: texts("warning StatefulSet n/web stops all 2 Pods before a new one starts: its strategy is Recreate")},
 		"partition":         {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {partition: 1}}"), want: texts("info StatefulSet n/web restarts 1 Pod")},
 	})
 }

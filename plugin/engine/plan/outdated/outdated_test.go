@@ -93,7 +93,9 @@ func TestChooseHarmless(t *testing.T) {
 		for reader := range strings.FieldsSeq(readers) {
 			name, keys, _ := strings.Cut(reader, ":")
 			keys, takesAll := strings.CutPrefix(keys, "*")
-			only := func(wanted, text, otherwise string) string { return map[bool]string{true: text, false: otherwise}[name == wanted] }
+			only := func(wanted, text, otherwise string) string {
+				return map[bool]string{true: text, false: otherwise}[name == wanted]
+			}
 			body := parse(t, fmt.Sprintf(`{apiVersion: apps/v1, kind: %s, metadata: {name: %s, annotations: {%s}},
  spec: {%s template: {spec: {volumes: [%s], containers: [{name: c, image: %s}]}}}}`,
 				only("daemon", "DaemonSet", "Deployment"), name, only("accepting", plan.AcceptAnnotation+": stale-config", ""), bodies[name],
@@ -113,8 +115,12 @@ func TestChooseHarmless(t *testing.T) {
 }
 
 func TestChooseCount(t *testing.T) {
-	current := func(count int, isOutdated bool) Pod { return Pod{Count: count, Age: readiness.New, IsOutdated: isOutdated} }
-	old := func(count int, isOutdated bool) Pod { return Pod{Count: count, Age: readiness.Old, IsOutdated: isOutdated} }
+	current := func(count int, isOutdated bool) Pod {
+		return Pod{Count: count, Age: readiness.New, IsOutdated: isOutdated}
+	}
+	old := func(count int, isOutdated bool) Pod {
+		return Pod{Count: count, Age: readiness.Old, IsOutdated: isOutdated}
+	}
 	for name, c := range map[string]struct {
 		rollout Rollout
 		want    int

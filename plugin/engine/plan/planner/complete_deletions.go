@@ -133,7 +133,7 @@ func newDeletion(d *Draft, e *removedEntry) *plan.Object {
 		Ownership:    plan.Ownership{Marks: e.marks},
 		Strategy:     rules.Strategy{WaitTimeout: e.waitTimeout},
 		IsOptional:   e.isDropped,
-		Restart: e.restart,
+		Restart:      e.restart,
 	}
 	o.SetOp(plan.OpDelete, "")
 	setLive(o, d.live[e.ref])

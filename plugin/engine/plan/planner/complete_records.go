@@ -90,10 +90,11 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 			unmasked++
 		}
 	}
+	hasLostKey := slices.ContainsFunc(subjects, hasLostHashKey)
 	switch {
 	case in.Record.BodiesLost:
 		r.Reason = "the record's copy of the last apply is lost"
-	case slices.ContainsFunc(subjects, hasLostHashKey):
+	case hasLostKey:
 		r.Reason = "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
 		r.Unrecorded = stale
@@ -117,6 +118,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 	case len(m.KeptSecrets.TakenBack) > 0:
 		r.Reason = fmt.Sprintf("apply removes the label %s from %s", plan.KeptLabel, wording.Count(len(m.KeptSecrets.TakenBack), "Secret"))
 	}
+	r.IsRoutine = r.IsNeeded() && r.Unrecorded == 0 && !in.Record.BodiesLost && !hasLostKey
 	return r
 }
 

@@ -1,9 +1,10 @@
 package planner
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 	"slices"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 

@@ -1,11 +1,12 @@
 package planner
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"context"
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"

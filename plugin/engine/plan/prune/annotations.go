@@ -26,13 +26,13 @@ const fluxPrune = "kustomize.toolkit.fluxcd.io/prune"
 // DefaultAnnotations returns the filter for the marks of Helm, Nelm, kapp, Flux, Argo CD and the original tazuna.
 func DefaultAnnotations() Annotations {
 	return Annotations{Values: map[string][]string{
-		helm.ResourcePolicyAnnotation:     {"keep"},
-		"kapp.k14s.io/delete-strategy":    {"orphan"},
-		"werf.io/resource-policy":         {"keep", "skip-delete"},
-		"werf.io/ownership":               {"anyone"},
+		helm.ResourcePolicyAnnotation:        {"keep"},
+		"kapp.k14s.io/delete-strategy":       {"orphan"},
+		"werf.io/resource-policy":            {"keep", "skip-delete"},
+		"werf.io/ownership":                  {"anyone"},
 		"tazuna.pepabo.com/prevent-deletion": {"true"},
-		fluxPrune:                         {"disabled"},
-		"argocd.argoproj.io/sync-options": {"prune=false", "delete=false", "prune=confirm", "delete=confirm"},
+		fluxPrune:                            {"disabled"},
+		"argocd.argoproj.io/sync-options":    {"prune=false", "delete=false", "prune=confirm", "delete=confirm"},
 	}}
 }
 

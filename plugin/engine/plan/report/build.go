@@ -91,11 +91,12 @@ func (b builder) build(p *plan.Review) *Plan {
 	}
 	for _, m := range p.Manifests {
 		if m.Repair.IsNeeded() {
-			r.RecordOnly = append(r.RecordOnly, newRecordOnly(m))
+			r.RecordOnly = append(r.RecordOnly, newRecordOnly(p.Plan, m))
 		}
 	}
 	findings.Add(r.noteAdoptions(p.Objects)...)
 	b.describeNewObjects(r, p.Plan)
+	r.addNeighbourFacts(p.Plan)
 	r.Summary = summarise(r)
 	b.addFindings(r, findings)
 	r.SetFailOn(p.FailOn)

@@ -88,10 +88,14 @@ func (item *listItem) identifyMoved() string {
 }
 
 // readUnpaired returns the value of an added or removed item, and the number of its items. A flag shares one change
-// with the word after it, if both are unpaired.
+// with the word after it, if both are unpaired. An item that has nothing but its key shows that.
 func readUnpaired(items []*listItem) (value fields.Value, count int) {
-	if len(items) > 1 && items[1].flag == items[0] && items[1].partner == nil {
-		return fields.Some([]any{items[0].value, items[1].value}), 2
+	switch first := items[0]; {
+	case len(items) > 1 && items[1].flag == first && items[1].partner == nil:
+		return fields.Some([]any{first.value, items[1].value}), 2
+	case first.key != nil && len(asMap(first.value)) == 0:
+		return fields.Some(first.key), 1
+	default:
+		return fields.Some(first.value), 1
 	}
-	return fields.Some(items[0].value), 1
 }

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -170,14 +169,6 @@ func (o Object) NeedsRecreateAnnotation() bool {
 // RunsOnce reports whether the object is a Job or a bare Pod.
 func (o Object) RunsOnce() bool {
 	return plan.RunsOnce(schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).GroupKind())
-}
-
-// IsChartSecretChanged reports whether a chart changes a value of a Secret.
-func (o Object) IsChartSecretChanged() bool {
-	return o.Kind == kinds.Secret.Kind &&
-		strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
-		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
-	})
 }
 
 // CountVerdict returns the number of differences with a verdict.

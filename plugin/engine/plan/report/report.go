@@ -119,6 +119,9 @@ type Object struct {
 	Similar *Similar `json:"-"`
 	// emptiedKeys are those of a Secret whose values become empty.
 	emptiedKeys []string
+	// newHosts are those of a route that no object of the plan has had. portNumbers has the names of a NetworkPolicy's ports.
+	newHosts    []string
+	portNumbers map[string]any
 	// IsAddition is set for a new object unless the run is the first installation of its manifest.
 	IsAddition bool `json:"-"`
 	// HookEvents are the events at which the object runs as a hook of a chart.
@@ -164,11 +167,20 @@ type RecordOnly struct {
 	Unrecorded   int  `json:"-"`
 	Outdated     int  `json:"-"`
 	HasOnlyMoves bool `json:"-"`
+	// IsDetail is set for a routine repair beside changed objects. Otherwise the repair explains the exit code.
+	IsDetail bool `json:"-"`
 }
 
-func newRecordOnly(m plan.Manifest) RecordOnly {
+func newRecordOnly(p *plan.Plan, m plan.Manifest) RecordOnly {
 	r := m.Repair
-	return RecordOnly{Manifest: m.Name, Reason: r.Reason, Unrecorded: r.Unrecorded, Outdated: r.Outdated, HasOnlyMoves: r.HasOnlyMoves}
+	return RecordOnly{
+		Manifest:     m.Name,
+		Reason:       r.Reason,
+		Unrecorded:   r.Unrecorded,
+		Outdated:     r.Outdated,
+		HasOnlyMoves: r.HasOnlyMoves,
+		IsDetail:     r.IsRoutine && p.HasChanges(m.Name),
+	}
 }
 
 // WithHooks returns the objects and then the hooks, for the views that show contents.

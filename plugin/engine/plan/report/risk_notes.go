@@ -56,7 +56,7 @@ func (o Object) ref() object.Ref {
 	return object.Ref{Group: schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
-// listRisks only names the privileges of a first installation, since all of it is new.
+// listRisks only names the privileges and the mistakes of a first installation, since all of it is new.
 func (o Object) listRisks() []risk {
 	switch {
 	case o.Op == plan.OpDelete || o.Op == plan.OpSkip || o.Missing || o.After == nil:
@@ -69,7 +69,10 @@ func (o Object) listRisks() []risk {
 	if changed, hasPredecessor := o.SincePredecessor(); hasPredecessor {
 		return changed.listChangeRisks()
 	}
-	risks := o.listNewPrivileges()
+	risks := slices.Concat(o.listNewPrivileges(), o.listLowLimits())
+	if o.IsAddition {
+		risks = append(risks, o.listNewHosts()...)
+	}
 	if o.IsAddition && (len(o.ListPermissions()) > 0 || o.isBinding()) {
 		risks = append(risks, risk{kind: plan.RiskPermission, format: "grants new permissions"})
 	}
@@ -77,7 +80,7 @@ func (o Object) listRisks() []risk {
 }
 
 func (o Object) listChangeRisks() []risk {
-	risks := slices.Concat(o.listNewPrivileges(), o.listOpenings())
+	risks := slices.Concat(o.listNewPrivileges(), o.listOpenings(), o.listNewHosts(), o.findNewServiceType(), o.listLowLimits())
 	for _, key := range o.emptiedKeys {
 		risks = append(risks, newEmptiedRisk(key))
 	}

@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -14,7 +18,7 @@ import (
 // IsRisky reports whether a change ranks above the others of its object. Permissions keep their order.
 func (o Object) IsRisky(c Change) bool {
 	r, isRisk := o.findRisk(c)
-	return (isRisk && r.kind != plan.RiskPermission) || c.LowersVersion() || (o.isInWorkloadSpec(c) && c.weakensSecurity())
+	return (isRisk && r.kind != plan.RiskPermission) || c.LowersVersion() || (o.isInWorkloadSpec(c) && o.weakensSecurity(c))
 }
 
 // findRisk leaves out the version labels, which many objects share, and what listNewPrivileges finds.
@@ -39,14 +43,14 @@ func (o Object) findRisk(c Change) (found risk, isRisk bool) {
 	case !o.isInWorkloadSpec(c):
 		return risk{}, false
 	case o.Kind == "NetworkPolicy" || o.Kind == "PodDisruptionBudget":
-		return risk{plan.RiskPolicy, "changes its %s", c.Path[min(1, len(c.Path)-1)].Name}, true
+		return risk{plan.RiskPolicy, "changes its %s", c.Path[min(1, len(c.Path)-1)].Name}, !o.hasSamePolicy()
 	case c.losesProbe():
 		return risk{plan.RiskLostProbe, "loses its %s probe", strings.TrimSuffix(key, "Probe")}, true
 	case c.losesLimit() && (key == "limits" || key == "resources"):
 		return risk{kind: plan.RiskLostLimit, format: "loses its limits"}, true
 	case c.losesLimit():
 		return risk{plan.RiskLostLimit, "loses its %s limit", key}, true
-	case c.weakensSecurity() && !c.onlyGrantsHostAccess():
+	case o.weakensSecurity(c) && !c.onlyGrantsHostAccess():
 		return risk{plan.RiskPrivilege, "weakens %s", c.nameSecurityField()}, true
 	}
 	return risk{}, false
@@ -138,6 +142,28 @@ func (o Object) listNewPrivileges() (risks []risk) {
 	return risks
 }
 
+// listLowLimits returns the limits that are now below their requests. The server refuses such a Pod.
+func (o Object) listLowLimits() (risks []risk) {
+	list := func(body map[string]any) (names []string) {
+		for _, container := range kinds.Containers(findPodSpec(body)) {
+			resources := fields.MapAt(container, "resources")
+			for _, name := range fields.SortedKeys(fields.MapAt(resources, "limits")) {
+				limit, limitErr := resource.ParseQuantity(fmt.Sprint(object.Field(resources, "limits", name)))
+				request, requestErr := resource.ParseQuantity(fmt.Sprint(object.Field(resources, "requests", name)))
+				if limitErr == nil && requestErr == nil && limit.Cmp(request) < 0 {
+					names = append(names, fmt.Sprintf("%s of %s", name, container["name"]))
+				}
+			}
+		}
+		return names
+	}
+	earlier := list(o.Before)
+	for _, name := range slice.Reject(list(o.After), func(name string) bool { return slices.Contains(earlier, name) }) {
+		risks = append(risks, risk{plan.RiskLowLimit, "has a limit below its request: %s", name})
+	}
+	return risks
+}
+
 func (c Change) isRemoval() bool { return c.Before.V != nil && c.After.V == nil }
 
 func (p Path) hasKey(key string) bool { return slices.Contains(p, Step{Name: key}) }
@@ -155,21 +181,29 @@ func (c Change) losesLimit() bool {
 }
 
 // weakensSecurity reports whether a restriction of a Pod is removed or switched off, or a privilege is added.
-func (c Change) weakensSecurity() bool {
+func (o Object) weakensSecurity(c Change) bool {
 	key := c.Path[len(c.Path)-1].Name
 	switch {
 	case slices.Contains(listHostNamespaces(), key):
 		return c.After.V == true
 	case key == "automountServiceAccountToken":
 		return c.Before.V == false
-	case !c.Path.hasKey("securityContext"):
+	case !c.Path.hasKey("securityContext"), o.onlySpellsDefaults(c):
 		return false
 	case c.Path.hasKey("add"): // capabilities
 		return c.After.OK
 	case c.isRemoval():
 		return !grantsPrivilege(key, c.Before.V) || asMap(c.Before.V) != nil
 	}
-	return grantsPrivilege(key, c.After.V) || (c.Path.hasKey("drop") && c.Before.OK)
+	return grantsPrivilege(key, o.readNewSetting(c)) || (c.Path.hasKey("drop") && c.Before.OK)
+}
+
+// readNewSetting returns the new value of a change, without the defaults of an added part of a security context.
+func (o Object) readNewSetting(c Change) any {
+	if c.Before.OK {
+		return c.After.V
+	}
+	return o.dropDefaults(c, c.After.V)
 }
 
 // grantsPrivilege reports whether a field of a security context, or one below it, allows more than a safe value does.

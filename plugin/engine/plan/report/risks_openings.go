@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -17,10 +16,12 @@ var allowListKey = regexp.MustCompile(`(?i)(source-ranges?|inbound-cidrs)$`)
 
 // listOpenings returns the lists of allowed peers or addresses that now admit everybody.
 func (o Object) listOpenings() (risks []risk) {
-	if o.Kind == "NetworkPolicy" && strings.HasPrefix(o.APIVersion, "networking.k8s.io/") {
+	if o.isNetworkPolicy() {
+		before := o.completePolicy(o.Before)
+		after := o.completePolicy(o.After)
 		return slices.Concat(
-			listOpenedPorts(o.Before, o.After, "Ingress", "from", "now admits everybody on %s"),
-			listOpenedPorts(o.Before, o.After, "Egress", "to", "now allows any destination on %s"))
+			listOpenedPorts(before, after, "Ingress", "from", "now admits everybody on %s"),
+			listOpenedPorts(before, after, "Egress", "to", "now allows any destination on %s"))
 	}
 	isOpened := func(keys ...string) bool {
 		return !admitsAll(object.Field(o.Before, keys...)) && admitsAll(object.Field(o.After, keys...))
@@ -67,14 +68,12 @@ func listOpenedPorts(before, after map[string]any, direction, peersKey, format s
 	return risks
 }
 
-// listOpenPorts returns the ports that a NetworkPolicy allows for all peers. No rule admits nobody, but a rule without
+// listOpenPorts returns the ports that a completed NetworkPolicy allows for all peers. No rule admits nobody, but a rule without
 // peers admits everybody. So does a direction that the policy doesn't restrict.
 func listOpenPorts(policy map[string]any, direction, peersKey string) (ports []string) {
 	spec := fields.MapAt(policy, "spec")
 	rules := fields.MapsAt(spec, strings.ToLower(direction))
-	types := asList(spec["policyTypes"])
-	isDefault := len(types) == 0 && (direction == "Ingress" || len(rules) > 0)
-	if !isDefault && !slices.Contains(types, any(direction)) {
+	if !slices.Contains(asList(spec["policyTypes"]), any(direction)) {
 		return []string{allPorts}
 	}
 	isEverybody := func(peer map[string]any) bool {
@@ -96,7 +95,7 @@ func listOpenPorts(policy map[string]any, direction, peersKey string) (ports []s
 }
 
 func describePort(port map[string]any) string {
-	protocol := cmp.Or(fields.TextAt(port, "protocol"), "TCP")
+	protocol := fields.TextAt(port, "protocol")
 	if port["port"] == nil {
 		return "all ports of " + protocol
 	}

@@ -175,7 +175,7 @@ func (a *annotations) byName(r *Rules) {
 					Kind:      e.Kind,
 					Namespace: e.Namespace,
 					Name:      e.Name,
-					External: "false",
+					External:  "false",
 				})
 			}
 		case isNelms(key) && !isKnown(key):
