@@ -2,11 +2,13 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 )
 
 // choice is the revision that one manifest returns to.
@@ -35,6 +37,10 @@ func chooseRevision(
 			return choice{}, err
 		}
 	}
+	if onlyNamespace != "" && own.To == 0 {
+		last := findLastOfInstallation(set, past, onlyNamespace)
+		numbers = slice.Filter(numbers, func(number int) bool { return number < last })
+	}
 	for _, number := range numbers {
 		destination, err := newDestination(set, past, number, policy, own)
 		if err != nil {
@@ -49,6 +55,18 @@ func chooseRevision(
 	}
 	err = host.Refuse("its record has two installations, and no such revision was applied to namespace %s", onlyNamespace)
 	return choice{}, set.conn.suggestHistory(name, err)
+}
+
+// findLastOfInstallation returns the revision to undo in a record with two installations, or 0.
+func findLastOfInstallation(set *manifestSet, past *history.History, namespace string) int {
+	for _, r := range slices.Backward(past.Revisions) {
+		applied, err := rollback.FindRevision(past, r.Number, set.records) // it fails for a run that has applied nothing
+		applied.Covers = rollback.InNamespace(namespace)
+		if err == nil && applied.HasCoveredObjects() {
+			return r.Number
+		}
+	}
+	return 0
 }
 
 func newDestination(

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
