@@ -74,7 +74,6 @@ func SuggestRepair(manifest, reason string) func(*Draft) {
 	return func(d *Draft) {
 		if m := d.manifest(manifest); !m.Repair.IsNeeded() {
 			m.Repair.Reason = reason
-			m.Repair.IsRoutine = true
 		}
 	}
 }
