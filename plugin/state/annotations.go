@@ -139,6 +139,8 @@ type Origin struct {
 	Environment string `json:"environment,omitempty"`
 	// RecordOnly is set if the run has written no object and has stored no revision.
 	RecordOnly bool `json:"recordOnly,omitempty"`
+	// FollowsRollback is set if the run has only stored other overrides for the objects of a rollback. It is optional in format 5.
+	FollowsRollback bool `json:"followsRollback,omitempty"`
 	// Username is the name that the API server reported.
 	Username string `json:"username,omitempty"`
 	// Uncommitted is set if the files differed from Commit.

@@ -83,10 +83,20 @@ func (m *life) playIncident(number int) {
 		return
 	}
 	bad.breaks = ""
-	m.mustDeploy(bad)
-	m.good = bad
-	m.requireRelease(bad)
-	require.Equal(m.t, fmt.Sprint("migrate:", bad.migration), readImage(m.listLive(m.t, "batch", "jobs")[0]), "a retry runs its Job")
+	m.retry(bad)
+}
+
+// retry deploys the mended release. Its Job only runs if the good release had another one.
+func (m *life) retry(r release) {
+	job := m.readUID("batch", "jobs")
+	m.mustDeploy(r)
+	m.requireRelease(r)
+	if r.migration == m.good.migration {
+		require.Equal(m.t, job, m.readUID("batch", "jobs"), "a Job that has run doesn't run again")
+	} else {
+		require.Equal(m.t, fmt.Sprint("migrate:", r.migration), readImage(m.listLive(m.t, "batch", "jobs")[0]), "a retry runs its Job")
+	}
+	m.good = r
 }
 
 // changeOnlyAHook checks that the rollback of such a release doesn't reach the one before.

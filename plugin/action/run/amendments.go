@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -95,7 +96,11 @@ func (a *amender) saveGoodRevision(ctx context.Context, session *state.Session, 
 		}
 	}
 	now := session.Record()
-	tx := a.begin(ctx, a.compared, a.describe)
+	tx := a.begin(ctx, a.compared, func(m plan.Manifest) journal.Intent {
+		it := a.describe(m)
+		it.FollowsRollback = one.Type == journal.StoreOverrides && followsRollback(now)
+		return it
+	})
 	defer tx.journal.FinishRevisions(ctx)
 	tx.journal.StoreIntents()
 	session.Announce(nil)

@@ -58,8 +58,13 @@ func mayUndoRollback(rec *state.Record, changed []*plan.Object) bool {
 	})
 }
 
+// followsRollback reports whether the last run that has changed objects was a rollback.
 func followsRollback(rec *state.Record) bool {
-	return rec != nil && rec.LastRun.Effective().Operation == state.OperationRollback
+	if rec == nil {
+		return false
+	}
+	last := rec.LastRun.Effective()
+	return last.Operation == state.OperationRollback || last.FollowsRollback
 }
 
 // mayHaveRollback is also true if the last run has stored no revision, since that hides the length of the history.
@@ -69,7 +74,7 @@ func mayHaveRollback(rec *state.Record) bool {
 
 // describeUndoneRollback returns a warning for the same files or Pods, and a note for the same image with other settings.
 func describeUndoneRollback(p *plan.Plan, m plan.Manifest, past *history.History, hasher mask.Hasher) (f plan.Finding, isUndone bool) {
-	timeline := rollback.Timeline(past.ListStarted())
+	timeline := rollback.Timeline(past.ListStarted()).UpToLastRollback()
 	if undone, ok := timeline.FindRolledBack(digestFiles(p, m.Name)); ok && followsRollback(m.Record) {
 		return plan.Warning(failon.TypeUndoneRollback,
 			"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",

@@ -24,6 +24,8 @@ type Intent struct {
 	TakenOver []state.Entry
 	// ResetsSecretHistory ends the --secret-history=false of an earlier run.
 	ResetsSecretHistory bool
+	// FollowsRollback is that of state.Origin.
+	FollowsRollback bool
 	// HasProvider is set if a provider has the earlier values of the manifest's Secrets, so the run keeps none.
 	HasProvider bool
 }
@@ -91,6 +93,8 @@ func (it *Intent) NewOrigin() state.Origin {
 		Uncommitted: it.Revision.Uncommitted,
 		CommitTime:  it.Revision.Settings.CommitTime,
 		Overrides:   names[:min(len(names), state.MaxOverrides)],
+
+		FollowsRollback: it.FollowsRollback,
 	}
 }
 

@@ -83,6 +83,16 @@ func (t Timeline) FindLastGoodApply() (last history.Revision, found bool) {
 	return history.Revision{}, false
 }
 
+// UpToLastRollback leaves out the revisions after it. Without a rollback, it returns all.
+func (t Timeline) UpToLastRollback() Timeline {
+	for i, r := range slices.Backward(t) {
+		if r.RollbackTo > 0 {
+			return t[:i+1]
+		}
+	}
+	return t
+}
+
 // FindRolledBack returns the revision with these files that the last rollbacks have undone. ok is false
 // without such a revision, or if other files were applied since.
 func (t Timeline) FindRolledBack(filesDigest string) (undone history.Revision, ok bool) {
