@@ -2,7 +2,6 @@ package input
 
 import (
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -61,10 +60,9 @@ func (l *Loaded) CheckTypes(results []builder.Result, remarks *plan.Findings) er
 func listNewWrongFields(desired, old side) (risks plan.Findings) {
 	identify := func(w wrongField) string { return w.of.Ref().String() + w.Describe(w.of) }
 	found := findWrongFields(desired.objects)
+	faulty := sets.New(slice.Map(found, func(w wrongField) object.Ref { return w.of.Ref() })...)
 	known := sets.New[string]()
-	for _, w := range findWrongFields(slice.Filter(old.objects, func(o object.Object) bool {
-		return slices.ContainsFunc(found, func(w wrongField) bool { return w.of.Ref() == o.Ref() })
-	})) {
+	for _, w := range findWrongFields(slice.Filter(old.objects, func(o object.Object) bool { return faulty.Has(o.Ref()) })) {
 		known.Insert(identify(w))
 	}
 	for _, w := range slice.Reject(found, func(w wrongField) bool { return known.Has(identify(w)) }) {

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/journal"
@@ -123,19 +124,18 @@ func (f *builtFiles) restoreWorkloads(ctx context.Context, rec *state.Record) (*
 		return nil, err
 	}
 	if loader := f.conn.loader; loader.Hide != nil {
-		loader.Hide(loader.Masker(false).With(slice.Filter(bodies, isSecretBody)...).Secrets())
+		loader.Hide(loader.Masker(false).With(slice.Filter(bodies, object.IsSecret)...).Secrets())
 	}
+	kept := sets.New(f.recorded.Kept...)
 	return rollback.Destination{
 		Name:      fmt.Sprint("revision ", f.recorded.Revision.Number),
 		Entries:   rec.Entries,
 		Record:    rec,
 		HashKey:   f.set.hasher.Key,
 		IsCurrent: true,
-		Covers:    func(ref object.Ref) bool { return !slices.Contains(f.recorded.Kept, ref) },
+		Covers:    func(ref object.Ref) bool { return !kept.Has(ref) },
 	}.Restore(live), nil
 }
-
-func isSecretBody(body map[string]any) bool { return object.RefOf(body).GroupKind() == kinds.Secret }
 
 func (f *builtFiles) addWorkloads(rec *state.Record, r *rollback.Restoration) (err error) {
 	f.set.hasher = newHasherForRestored(r, mask.Hasher{Hide: rules.HiddenBy(f.set.rules), IsKeyLost: f.set.hasher.IsKeyLost})

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -59,9 +61,10 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 		isDesired := func(ref object.Ref) bool {
 			return slices.ContainsFunc(holders[ref], func(by Input) bool { return by.Manifest == in.Manifest })
 		}
+		kept := sets.New(in.Kept...)
 		for _, e := range in.entries() {
 			ref := e.Key.Ref()
-			if isDesired(ref) || in.Versions.Keeps(ref) || slices.Contains(in.Kept, ref) {
+			if isDesired(ref) || in.Versions.Keeps(ref) || kept.Has(ref) {
 				continue
 			}
 			// The original tool records cluster-scoped objects with a namespace, which the ref of
