@@ -217,7 +217,9 @@ func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	it.Revision.RollbackTo = to.Number
 	it.Revision.Settings.Hooks = p.restoration.DescribeHooks(compared.Plan, m.Name)
 	it.Revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
-	it.Revision.Settings.Input = p.steps[i].From.Settings.Input
+	if p.steps[i].From.Settings.Input == history.InputWithGuards { // the guards outlast the release, unlike its hooks
+		it.Revision.Settings.Input = history.InputWithGuards
+	}
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
 	in := *compared.set.findInput(m.Name)

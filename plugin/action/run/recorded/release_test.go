@@ -4,8 +4,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -74,5 +77,33 @@ func TestRenamedImageKeepsTheNameOfTheFiles(t *testing.T) {
 		all, arguments := replaceOverrides(deployed, []override.Item{typed})
 		assert.Equal(t, []history.Override{set, {Flag: override.FlagImage, Key: "web", Image: "mirror/web:2"}}, all, typed)
 		assert.Equal(t, []string{"mirror/web=mirror/web:2"}, arguments, typed)
+	}
+}
+
+func TestOnlyTheNewImageMayChange(t *testing.T) {
+	images, err := override.ParseImages([]string{"web:2"})
+	require.NoError(t, err)
+	image := plan.Difference{Path: "image", Desired: "web:2"}
+	type differences = []plan.Difference
+	for name, c := range map[string]struct {
+		op          plan.Op
+		differences differences
+		want        plan.Op
+	}{
+		"the image":        {plan.OpUpdate, differences{image}, plan.OpUpdate},
+		"unchanged":        {plan.OpNone, nil, plan.OpNone},
+		"an edited field":  {plan.OpUpdate, differences{image, {Path: "replicas", Desired: int64(1)}}, plan.OpRefuse},
+		"an edited image":  {plan.OpUpdate, differences{image, {Path: "image", Desired: "proxy:1"}}, plan.OpRefuse},
+		"a missing object": {plan.OpCreate, nil, plan.OpRefuse},
+	} {
+		o := &plan.Object{Op: c.op, Differences: c.differences}
+		d := &planner.Draft{Plan: &plan.Plan{Objects: []*plan.Object{o}}}
+		decided, err := (&Release{Images: images}).RefuseOtherChanges(t.Context(), d)
+		require.NoError(t, err)
+		assert.Equal(t, c.op, o.Op, "%s: the rule only decides", name)
+		for _, step := range decided {
+			step(d)
+		}
+		assert.Equal(t, c.want, o.Op, name)
 	}
 }
