@@ -5,18 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // chartHooks runs the hooks of built manifests while their records are locked.
@@ -108,30 +104,6 @@ func (set *manifestSet) newHookRunner(manifest string, policy apply.Policy) hook
 		Hasher:    set.hasher,
 		Masker:    set.masker(false),
 		Labels:    set.conn.findOwnLabels(set.records[manifest]),
-	}
-}
-
-// announceHooks adds the hooks of charts to the plan.
-func (f *builtFiles) announceHooks(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
-	policy := apply.Policy{FieldManager: d.FieldManager()}
-	return f.releases().AnnounceHooks(d.Plan, func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object {
-		return f.set.newHookRunner(manifest, policy).Compare(ctx, release, h, last)
-	}), nil
-}
-
-// planHookDeletions returns the rule that passes the objects which the policies of hooks would delete through the gate.
-func (set *manifestSet) planHookDeletions(listHooked func(*plan.Plan) []releases.Hooked) planner.Rule {
-	return func(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
-		newGate := sync.OnceValue(d.NewGate)
-		policy := apply.Policy{FieldManager: d.FieldManager()}
-		soFar := *d.Plan
-		err := releases.VisitHooks(listHooked(d.Plan), func(manifest, release string, h helm.Hook) error {
-			work, err := set.newHookRunner(manifest, policy).PlanDeletion(ctx, newGate(), &soFar, release, h)
-			soFar.HookDeletions = slices.Concat(soFar.HookDeletions, work.Deletions)
-			decided = append(decided, planner.AddHookWork(work))
-			return err
-		})
-		return decided, err
 	}
 }
 

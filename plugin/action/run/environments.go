@@ -3,23 +3,29 @@ package run
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// announceStrays adds the records that an environment continues to a plan. It warns about the others at
+// strayRecords is the rule for the records of a manifest that no environment selects.
+type strayRecords struct {
+	targets  targets
+	describe func(*state.Record) []string
+}
+
+func (conn *connection) newStrayRecords() strayRecords {
+	return strayRecords{targets: conn.targets, describe: conn.lookup.DescribeStrays}
+}
+
+// announce adds the records that an environment continues to a plan. It warns about the others at
 // the first run of an environment, and if the run prunes.
-func (conn *connection) announceStrays(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
+func (r strayRecords) announce(_ context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
 	for _, m := range d.Plan.Manifests {
 		rec := m.Record
-		if rec == nil || rec.Qualifier == "" || conn.targets[m.Name].IsInstallation {
+		if rec == nil || rec.Qualifier == "" || r.targets[m.Name].IsInstallation {
 			continue
 		}
 		former, _, continues := rec.FormerEnvironment()
@@ -31,7 +37,7 @@ func (conn *connection) announceStrays(_ context.Context, d *planner.Draft) (dec
 		}
 		if continues || d.WantsPruning() || !rec.Exists {
 			var cautions plan.Findings
-			cautions.AddEach(plan.SeverityCaution, plan.TypeRecord, conn.lookup.DescribeStrays(rec))
+			cautions.AddEach(plan.SeverityCaution, plan.TypeRecord, r.describe(rec))
 			decided = append(decided, planner.Remark(cautions...))
 		}
 	}
@@ -46,32 +52,4 @@ func (set *manifestSet) includeUnclearEntries() {
 			set.records[in.Manifest] = set.manifests[i].Record
 		}
 	}
-}
-
-// confinePreviewHooks refuses a hook of a preview that would replace the hook of another environment. No record
-// lists hooks, so only a name that contains the preview's name shows that a live hook is its own.
-func (f *builtFiles) confinePreviewHooks(ctx context.Context, d *planner.Draft) (decided planner.Decision, _ error) {
-	bounds := f.preview
-	if len(bounds.Hosts) == 0 {
-		return nil, nil
-	}
-	hooks := plan.IndexHooks(f.releases().ListHookRuns(d.Plan))
-	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
-		environment := bounds.Hosts[ref.Namespace]
-		if environment == "" || ref.Namespace == bounds.Own {
-			continue
-		}
-		live, err := f.conn.client.Lookup(ctx, object.GVKOf(hooks[ref]).GroupVersion().String(), ref.Kind, ref.Namespace, ref.Name)
-		if err != nil {
-			return nil, err
-		}
-		if len(live) > 0 && !strings.Contains(ref.Name, f.conn.loaded.File.Environment.Name) {
-			return nil, host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
-				ref, environment, planner.PreviewAdvice)
-		}
-		decided = append(decided, planner.Remark(plan.Caution(plan.TypeHook,
-			"%s: the preview runs this hook in the namespace of environment %s",
-			ref, environment).About(ref)))
-	}
-	return decided, nil
 }

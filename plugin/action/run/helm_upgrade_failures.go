@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
@@ -46,13 +45,6 @@ func (h *helmPrediction) findFailures(ctx context.Context, p *plan.Plan) (plan.F
 	return slices.Concat(notes, unreadAPIs, unreadNamespace, described, helmcheck.NoteUnverified(p.Objects)), ctx.Err()
 }
 
-// newUncheckedFailure reports a question that a read couldn't answer.
-func newUncheckedFailure(question string, readErr error) plan.Finding {
-	f := plan.NotChecked(failon.TypeHelmFailure, "not checked: %s: %v", question, readErr)
-	f.HasFailed = cluster.IsFailedRead(readErr)
-	return f
-}
-
 func (h *helmPrediction) checkAPIs(ctx context.Context) (_ []helmcheck.Failure, unread plan.Findings) {
 	manifests := helmcheck.Manifests{
 		Stored:   h.deployed,
@@ -67,7 +59,7 @@ func (h *helmPrediction) checkAPIs(ctx context.Context) (_ []helmcheck.Failure, 
 		case plan.IsUnserved(err):
 			unserved.Insert(kind)
 		case err != nil:
-			unread.Add(newUncheckedFailure("whether the cluster serves "+kind.GroupVersion().String(), err))
+			unread.Add(helmcheck.DescribeUnchecked("whether the cluster serves "+kind.GroupVersion().String(), err))
 		}
 	}
 	return manifests.CheckAPIs(unserved), unread
@@ -81,7 +73,7 @@ func (h *helmPrediction) checkNamespace(ctx context.Context) (_ []helmcheck.Fail
 	}
 	found, err := h.conn.client.Lookup(ctx, "v1", kinds.Namespace.Kind, "", h.key.Namespace)
 	if cluster.IsFailedRead(err) {
-		unread.Add(newUncheckedFailure("whether namespace "+h.key.Namespace+" exists", err))
+		unread.Add(helmcheck.DescribeUnchecked("whether namespace "+h.key.Namespace+" exists", err))
 	}
 	if err != nil || len(found) > 0 {
 		return nil, unread
@@ -101,7 +93,7 @@ func (h *helmPrediction) checkObstacles(ctx context.Context) (failures []helmche
 			continue
 		}
 		settings := h.newPlanner(upgrade, planner.Policy{}) // no flag forces the conflicts of a hook
-		hook := placeObject(o.Ref, o.Object.Body)
+		hook := helmcheck.PlaceHook(o.Ref, o.Object.Body)
 		result, err := settings.Plan(ctx, planner.Inputs{
 			Manifests: []planner.Input{{Objects: []object.Object{hook}}},
 			RuleList:  planner.HelmRules(upgrade),

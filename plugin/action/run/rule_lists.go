@@ -3,6 +3,8 @@ package run
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/helmcheck"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/handover"
@@ -20,6 +22,7 @@ func (in *releaseInputs) listRules() planner.RuleList {
 		return f.recorded.listRules(f.set)
 	}
 	charts := f.releases()
+	runners := hooks.Runners(f.set.newHookRunner)
 	handovers := newHandovers()
 	handovers.YieldsToFailOn = true
 	handovers.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
@@ -34,13 +37,13 @@ func (in *releaseInputs) listRules() planner.RuleList {
 	l.Admit = append(l.Admit, planner.RefuseWrites(charts.CheckGeneratedSecrets))
 	l.Finish = []planner.Rule{
 		in.checkDroppedObjects, // ends the plan if an object of Helm's release stays
-		f.conn.announceStrays,
+		f.conn.newStrayRecords().announce,
 		planner.AnnounceKilledRenames,
 		in.announceRemovedManifests,
 		charts.CheckGeneratedHooks,
-		f.confinePreviewHooks,
-		f.announceHooks,
-		f.set.planHookDeletions(charts.ToHook),
+		charts.ConfinePreviewHooks(f.conn.loaded.File.Environment.Name, f.preview),
+		runners.Announce(charts),
+		runners.PlanDeletions(charts.ToHook),
 		charts.UpdateDeletionHooks,
 		planner.CheckStages(f.orderStages),
 		releases.AnnounceTakeovers(in.takeovers),
@@ -74,7 +77,7 @@ func (p *restorePlan) listRules(restorer restorePlanner, set *manifestSet) plann
 	l.HoldBack = set.conn.findHeldBack // it restores what it can
 	l.Finish = append([]planner.Rule{
 		planner.NoteBlockedDeletions,
-		set.conn.announceStrays,
+		set.conn.newStrayRecords().announce,
 		planner.AnnounceKilledRenames,
 		r.MarkJobs,
 	}, restorer.finish...)
@@ -94,9 +97,9 @@ func (h deletionHooks) listRules(set *manifestSet, owners claimOwners) planner.R
 	l.Finish = []planner.Rule{
 		owners.dropKeptClaims(set.manifests), // ends the plan if a StatefulSet stays, whose PVCs it would delete
 		planner.MarkDestroyed,
-		set.conn.announceStrays,
+		set.conn.newStrayRecords().announce,
 		planner.AnnounceKilledRenames,
-		set.planHookDeletions(listHooked),
+		hooks.Runners(set.newHookRunner).PlanDeletions(listHooked),
 		planner.CheckStages(func(*plan.Plan) []order.Stage { return toOrder(arrangeStages(set.conn.loaded, stageOptions{})) }),
 		set.hideSecrets,
 	}
@@ -106,14 +109,18 @@ func (h deletionHooks) listRules(set *manifestSet, owners claimOwners) planner.R
 // listAdoptionRules returns the list of state adopt.
 func listAdoptionRules(set *manifestSet, takeovers []releases.Takeover) planner.RuleList {
 	l := planner.AdoptionRules().WithHandovers(newHandovers())
-	l.Finish = []planner.Rule{set.conn.announceStrays, planner.AnnounceKilledRenames, releases.AnnounceTakeovers(takeovers), set.hideSecrets}
+	l.Finish = []planner.Rule{set.conn.newStrayRecords().announce, planner.AnnounceKilledRenames, releases.AnnounceTakeovers(takeovers), set.hideSecrets}
 	return l
 }
 
 // listRules returns the list that predicts Helm.
 func (h *helmPrediction) listRules(upgrade planner.HelmUpgrade) planner.RuleList {
 	l := planner.HelmRules(upgrade)
-	l.Finish = []planner.Rule{h.showHooks, h.addHookDeletions, h.hideEditedSecrets}
+	l.Finish = []planner.Rule{
+		h.release.ShowHelmHooks(h.first, h.placeHook),
+		helmcheck.HookDeletions{Hooks: h.hooks, Course: h.course, Masker: h.conn.loader.Masker(false).WithSecrets(h.set.liveSecrets)}.Decide,
+		h.hideEditedSecrets,
+	}
 	return l
 }
 

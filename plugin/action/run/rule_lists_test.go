@@ -9,16 +9,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/action/run/helmcheck"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/ruletest"
 )
-
-func finish(t *testing.T, start plan.Plan, rule planner.Rule) (*plan.Plan, error) {
-	t.Helper()
-	return planner.Planner{}.Finish(t.Context(), start, planner.Inputs{RuleList: planner.RuleList{Finish: []planner.Rule{rule}}})
-}
 
 func TestRulesThatRepairARecord(t *testing.T) {
 	newRecord := func(manifest string, old *state.OldCopy) *state.Record {
@@ -47,7 +46,7 @@ func TestRulesThatRepairARecord(t *testing.T) {
 		"an unselected heir":    {removing(removedManifest{record: old, objects: 1, inherited: 1, heir: "api"}, nil), nil, "", 0},
 		"an unreadable project": {removing(removedManifest{}, errors.New("forbidden")), nil, "", 1},
 	} {
-		p, err := finish(t, plan.Plan{Manifests: []plan.Manifest{{Name: "web", Record: c.record}}}, c.rule)
+		p, err := ruletest.Finish(t, plan.Plan{Manifests: []plan.Manifest{{Name: "web", Record: c.record}}}, c.rule)
 		require.NoError(t, err, name)
 		assert.Equal(t, c.repair, p.Manifests[0].Repair.Reason, name)
 		assert.Len(t, p.Remarks, c.remarks, name)
@@ -62,20 +61,72 @@ func TestRulesThatAskForOtherInputs(t *testing.T) {
 	}
 	for op, isKept := range map[plan.Op]bool{plan.OpDelete: false, plan.OpRefuse: true} {
 		inputs := newInputs()
-		_, err := finish(t, plan.Plan{Objects: []*plan.Object{{Ref: set, Op: op}}}, claimOwners{claim.Ref(): set}.dropKeptClaims(inputs))
+		_, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{{Ref: set, Op: op}}}, claimOwners{claim.Ref(): set}.dropKeptClaims(inputs))
 		assert.Equal(t, isKept, errors.Is(err, errOtherInputs), op)
 		assert.Equal(t, isKept, len(inputs[0].Former) == 0, op)
 	}
 	for stays, leftover := range map[bool][]plan.Leftover{false: nil, true: {plan.NewLeftover("db", claim)}} {
 		in := &releaseInputs{Inputs: planner.Inputs{Manifests: newInputs()}, staying: sets.New[object.Ref]()}
-		_, err := finish(t, plan.Plan{Leftover: leftover}, in.checkDroppedObjects)
+		_, err := ruletest.Finish(t, plan.Plan{Leftover: leftover}, in.checkDroppedObjects)
 		assert.Equal(t, stays, errors.Is(err, errOtherInputs))
 		assert.Equal(t, stays, in.staying.Has(claim.Ref()))
 	}
 }
 
 func TestMarkDestroyed(t *testing.T) {
-	p, err := finish(t, plan.Plan{Leftover: []plan.Leftover{{Name: "data"}}}, planner.MarkDestroyed)
+	p, err := ruletest.Finish(t, plan.Plan{Leftover: []plan.Leftover{{Name: "data"}}}, planner.MarkDestroyed)
 	require.NoError(t, err)
 	assert.Equal(t, []plan.Leftover{{Name: "data", Destroy: true}}, p.Leftover)
+}
+
+func TestStrayRecordsAreAnnounced(t *testing.T) {
+	newRecord := func(qualifier string, exists bool) *state.Record {
+		rec := state.RecordOf("web", nil)
+		rec.Qualifier = qualifier
+		rec.Exists = exists
+		return rec
+	}
+	for name, c := range map[string]struct {
+		record         *state.Record
+		isInstallation bool
+		remarks        int
+	}{
+		"the first run of an environment": {record: newRecord("prod", false), remarks: 1},
+		"a later run":                     {record: newRecord("prod", true)},
+		"a further installation":          {record: newRecord("shop", false), isInstallation: true},
+		"no environment":                  {record: newRecord("", false)},
+	} {
+		rule := strayRecords{
+			targets:  targets{"web": {IsInstallation: c.isInstallation}},
+			describe: func(*state.Record) []string { return []string{"web has another record"} },
+		}
+		p, err := ruletest.Finish(t, plan.Plan{Manifests: []plan.Manifest{{Name: "web", Record: c.record}}}, rule.announce)
+		require.NoError(t, err, name)
+		assert.Len(t, p.Remarks, c.remarks, name)
+		assert.False(t, p.Manifests[0].Repair.IsNeeded(), name)
+	}
+}
+
+func TestRulesThatHideSecrets(t *testing.T) {
+	const password = "kq83-Zr51-live"
+	secret := fixture.Body(t, "{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: "+password+"}}")
+	conn := &connection{loader: &input.Loader{Masker: func(bool) mask.Masker { return mask.New(nil) }}}
+	predict := func(hooks map[object.Ref]map[string]any) planner.Rule {
+		return (&helmPrediction{conn: conn, set: &manifestSet{conn: conn}, hooks: helmcheck.Hooks{Live: hooks}}).hideEditedSecrets
+	}
+	for name, c := range map[string]struct {
+		rule     planner.Rule
+		live     map[string]any
+		isHidden bool
+	}{
+		"a value that the run has found": {(&manifestSet{liveSecrets: mask.New(nil).With(secret).Secrets()}).hideSecrets, nil, true},
+		"no such value":                  {(&manifestSet{}).hideSecrets, nil, false},
+		"a live object of Helm":          {predict(nil), secret, true},
+		"a live hook of Helm":            {predict(map[object.Ref]map[string]any{object.RefOf(secret): secret}), nil, true},
+		"no live Secret of Helm":         {predict(nil), nil, false},
+	} {
+		p, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{{Live: c.live}}, Masker: mask.New(nil)}, c.rule)
+		require.NoError(t, err, name)
+		assert.Equal(t, c.isHidden, p.Masker.Scrub("login with "+password) != "login with "+password, name)
+	}
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/ruletest"
 )
 
 // decideOperation returns the operation that a rule leaves for an object, or "" if it takes the object out.
 func decideOperation(t *testing.T, o *plan.Object, rule planner.Rule) plan.Op {
 	t.Helper()
-	inputs := planner.Inputs{RuleList: planner.RuleList{Finish: []planner.Rule{rule}}}
-	p, err := planner.Planner{}.Finish(t.Context(), plan.Plan{Objects: []*plan.Object{o}}, inputs)
+	p, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{o}}, rule)
 	require.NoError(t, err)
 	if len(p.Objects) == 0 {
 		return ""
@@ -82,5 +82,34 @@ func TestKeepClaims(t *testing.T) {
 		op := decideOperation(t, &plan.Object{Ref: claim.Ref(), Op: plan.OpDelete, Live: claim.Body}, k.keepClaims(&stage{}))
 		assert.Equal(t, c.stays, op == "", name)
 		assert.Equal(t, c.stays, k.kept.Has("data"), name)
+	}
+}
+
+func TestDeletionsThatRestOnAGuessAreKept(t *testing.T) {
+	for name, c := range map[string]struct {
+		unknown  []string
+		op, want plan.Op
+	}{
+		"every API has answered": {nil, plan.OpDelete, plan.OpDelete},
+		"an API hasn't":          {[]string{"example.com/v1"}, plan.OpDelete, ""},
+		"an update":              {[]string{"example.com/v1"}, plan.OpUpdate, plan.OpUpdate},
+	} {
+		u := &upgrade{Request: Request{UnknownAPIs: func() []string { return c.unknown }}}
+		assert.Equal(t, c.want, decideOperation(t, &plan.Object{Op: c.op}, u.keepGuessed(&stage{})), name)
+		assert.Equal(t, c.want == "", len(u.outcome.Warnings) > 0, name)
+	}
+}
+
+func TestRecreatedObjectsNameTheirLostClaims(t *testing.T) {
+	claim := fixture.Objects(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-db-0, namespace: shop, uid: c, "+
+		"ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: db, uid: s}]}, spec: {volumeName: disk}, status: {phase: Bound}}")[0]
+	set := fixture.Objects(t, "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db, namespace: shop, uid: s}, spec: {replicas: 1, "+
+		"persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}, volumeClaimTemplates: [{metadata: {name: data}}]}}")[0]
+	for isUnchecked, want := range map[bool][]string{true: {"data-db-0"}, false: nil} {
+		o := &plan.Object{Ref: set.Ref(), Op: plan.OpReplace, Live: set.Body, UID: "s"}
+		rule := findDependents(func(*plan.Object) bool { return isUnchecked })
+		_, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{o}}, rule, claim, set)
+		require.NoError(t, err)
+		assert.ElementsMatch(t, want, o.NameLostClaims())
 	}
 }

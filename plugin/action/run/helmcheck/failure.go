@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules/failon"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -63,6 +64,13 @@ func (f Failure) describe(objects []object.Ref, controller helm.Controller) plan
 		return plan.Caution(failon.TypeHelmFailure, "Helm may fail%s, %s: %s", place, f.Unless, text)
 	}
 	return plan.Warning(failon.TypeHelmFailure, "Helm fails%s: %s", place, text)
+}
+
+// DescribeUnchecked reports a question that a read couldn't answer.
+func DescribeUnchecked(question string, readErr error) plan.Finding {
+	f := plan.NotChecked(failon.TypeHelmFailure, "not checked: %s: %v", question, readErr)
+	f.HasFailed = cluster.IsFailedRead(readErr)
+	return f
 }
 
 func listBriefly(objects []object.Ref) (names []string) {

@@ -23,9 +23,9 @@ import (
 // live object can tell a later diff which of its values to mask.
 const HiddenAnnotation = "tazuna.pepabo.com/hook-hidden"
 
-// Compare returns the change from the last version of a hook to its new content, or nil if they are equal. If last is
-// nil, the live object replaces it. If that can't be shown either, Compare returns all of the content.
-func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, last *state.HookBody) *plan.Object {
+// compare returns the change from the last version of a hook to its new content, or nil if they are equal. If last is
+// nil, the live object replaces it. If that can't be shown either, compare returns all of the content.
+func (r Runner) compare(ctx context.Context, release string, desired helm.Hook, last *state.HookBody) *plan.Object {
 	h := &hook{Runner: r, Hook: desired, release: release}
 	_ = h.locate(ctx) // without a mapping, no live object is compared
 	shown := h.Object.DeepCopy()

@@ -8,7 +8,7 @@
 //	  └ after the last one: delete those whose policy requires it, in reverse order unless a hook has failed
 //
 // Each step is a plan of one object, which package apply executes. So a hook is
-// written, waited for and explained like any other object.
+// written, waited for and explained like any other object. rules.go has the rules that announce those steps in a plan.
 //
 // # Invariants
 //

@@ -37,7 +37,7 @@ type hook struct {
 }
 
 // run creates the object and waits until it is done. An object of an earlier run is replaced or updated, as
-// PlanDeletion has announced.
+// planDeletion has announced.
 func (h *hook) run(ctx context.Context) error {
 	if err := h.locate(ctx); err != nil {
 		return err

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-// PlanDeletion decides what happens to the object that an earlier run of a hook has left. run is the plan around it.
-func (r Runner) PlanDeletion(
+// planDeletion decides what happens to the object that an earlier run of a hook has left. run is the plan around it.
+func (r Runner) planDeletion(
 	ctx context.Context, gate deletion.Gate, run *plan.Plan, release string, desired helm.Hook,
 ) (work planner.HookWork, _ error) {
 	if followsPolicy(desired) {

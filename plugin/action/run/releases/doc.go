@@ -11,6 +11,7 @@
 //	hook_history.go     those hooks and their lasting objects, for a revision
 //	hook_hashes.go      which hooks have changed since the last apply
 //	hook_diffs.go       the diffs of these hooks, and their masked copies in the record
+//	preview_hooks.go    the hooks of a preview in the namespace of another environment
 //	shared_objects.go   objects that are also hooks
 //	notes.go            NOTES.txt
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names

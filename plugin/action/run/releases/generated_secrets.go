@@ -156,7 +156,7 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, d *planner.Draft) (decided
 				continue
 			}
 			write := SecretWrite{Manifest: r.manifest, Ref: hookRef(hook, r.RunNamespace), Desired: object.FoldStringData(hook.Object.Body)}
-			reason, findings, err := s.checkGeneratedHook(ctx, write, &r.Hooks[i], generators)
+			reason, findings, err := checkGeneratedHook(ctx, d, write, &r.Hooks[i], generators)
 			if err != nil {
 				return nil, fmt.Errorf("hook %s: %w", write.Ref, err)
 			}
@@ -171,10 +171,10 @@ func (s Set) CheckGeneratedHooks(ctx context.Context, d *planner.Draft) (decided
 
 // checkGeneratedHook reads the live Secret or ConfigMap of a write, and checks the write. No rule can keep the values of a hook. So
 // a hook that its author has marked to be kept gets the live ones, and so does one that has stayed with a PVC.
-func (s Set) checkGeneratedHook(
-	ctx context.Context, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
+func checkGeneratedHook(
+	ctx context.Context, d *planner.Draft, write SecretWrite, hook *helm.Hook, generators []builder.SecretGenerator,
 ) (string, plan.Findings, error) {
-	live, err := s.Client.Lookup(ctx, "v1", write.Ref.Kind, write.Ref.Namespace, write.Ref.Name)
+	live, err := d.Pods.Get(ctx, write.Ref)
 	if err != nil && generators[0].IsOfProgram {
 		return "", nil, err
 	}

@@ -1,6 +1,7 @@
 package releases
 
 import (
+	"context"
 	"path/filepath"
 	"strings"
 
@@ -9,10 +10,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -24,9 +27,20 @@ func ForHelm(r builder.Release) Hooked {
 	return ForInstallation("", r)
 }
 
-// ShowHelmHooks returns the hooks for a plan that predicts Helm: the diffs of the changed ones, and the names of those
-// that run. deployed are the hooks of the revision that Helm starts from. place gives a hook its namespace.
-func (r Hooked) ShowHelmHooks(deployed []object.Object, masker mask.Masker, place func(object.Ref) object.Ref) (work planner.HookWork) {
+// ShowHelmHooks returns the rule that adds the hooks to a plan that predicts Helm: the diffs of the changed ones, and the
+// names of those that run. first is the revision that Helm starts from. place gives a hook its namespace.
+func (r Hooked) ShowHelmHooks(first storage.Release, place func(context.Context, object.Ref) object.Ref) planner.Rule {
+	return func(ctx context.Context, d *planner.Draft) (planner.Decision, error) {
+		deployed := slice.Map(first.Hooks, object.Object.DeepCopy)
+		for _, o := range deployed {
+			first.Controller.RemoveLabels(o.Body) // it depends on Flux's settings whether hooks get them
+		}
+		work := r.compareHelmHooks(deployed, d.Plan.Masker, func(ref object.Ref) object.Ref { return place(ctx, ref) })
+		return planner.Decision{planner.AddHookWork(work)}, nil
+	}
+}
+
+func (r Hooked) compareHelmHooks(deployed []object.Object, masker mask.Masker, place func(object.Ref) object.Ref) (work planner.HookWork) {
 	addDiff := func(release Hooked, h helm.Hook, after, before []object.Object) {
 		diff := *planner.Against(after, before, nil, nil).Objects[0]
 		if diff.Op != plan.OpNone {

@@ -8,8 +8,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 func changeValue(s *subject) {
@@ -24,15 +26,23 @@ func TestRulesThatReplace(t *testing.T) {
 	const marked = "metadata: {annotations: {" + plan.RecreateAnnotation + ": 'true'}}"
 	block := setOp(plan.OpBlocked, "")
 	allow := func(s *subject) { s.planner.Recreate = true }
-	refuse := func(s *subject) { s.planner.Cluster = fakeCluster{refusal: apierrors.NewBadRequest("no")} }
+	refuse := func(s *subject) { s.planner.Cluster = &stub.Cluster{Refusal: apierrors.NewBadRequest("no")} }
 	left := func(s *subject) { s.entry.IsLeft = true }
 	recreate := replacement{}.recreateBlocked
+	obey := replacement{}.applyUpdateStrategy
+	choose := func(u rules.UpdateStrategy) change { return func(s *subject) { s.Strategy.Update = u } }
 	runRuleCases(t, map[string]ruleCase{
 		"a blocked object":         {rule: recreate, kind: serviceKind, desired: spec, live: spec, given: []change{block}, want: "op blocked --recreate"},
 		"--recreate":               {rule: recreate, kind: serviceKind, desired: spec, live: spec, given: []change{block, allow}, want: "op replace"},
 		"a refused replacement":    {rule: recreate, kind: serviceKind, desired: spec, live: spec, given: []change{block, allow, refuse}, want: "reason"},
 		"a marked PVC":             {rule: recreate, kind: claimKind, desired: marked, live: spec, given: []change{block}, want: "op replace"},
 		"a marked PVC, a rollback": {rule: replacement{guardsClaims: true}.recreateBlocked, kind: claimKind, desired: marked, live: spec, given: []change{block}, want: "reason"},
+		"the strategy skip":        {rule: obey, kind: serviceKind, desired: spec, live: spec, given: []change{changeValue, choose(rules.UpdateSkip)}, want: "note; op skip"},
+		"always-replace":           {rule: obey, kind: serviceKind, desired: spec, live: spec, given: []change{changeValue, choose(rules.AlwaysReplace)}, want: "op replace"},
+		"always-replace for a PVC, a rollback": {
+			rule: replacement{guardsClaims: true}.applyUpdateStrategy, kind: claimKind, desired: spec, live: spec,
+			given: []change{changeValue, choose(rules.AlwaysReplace)}, want: "note",
+		},
 		"a Service needs an address": {
 			rule: blockHeadless, kind: serviceKind, desired: spec, applied: "spec: {clusterIP: None}", live: "spec: {clusterIP: None}", want: "op blocked; reason",
 		},

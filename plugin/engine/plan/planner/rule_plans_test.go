@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 const scaledSet = "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db, namespace: shop}, spec: {replicas: %d, " +
@@ -38,7 +39,7 @@ func TestRulesOfThePhaseRevise(t *testing.T) {
 	} {
 		inputs := withRules(Input{Manifest: "m", Objects: fixture.Objects(t, fmt.Sprintf(scaledSet, c.replicas))})
 		inputs.RuleList.Revise = []Rule{c.rule}
-		reader := fakeCluster{objects: fixture.Objects(t, fmt.Sprintf(scaledSet, 2))}
+		reader := &stub.Cluster{Objects: fixture.Objects(t, fmt.Sprintf(scaledSet, 2))}
 		result, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), inputs)
 		require.NoError(t, err, name)
 		readPolicy := func(body map[string]any) string {
@@ -62,7 +63,7 @@ func TestRulesThatReadAPlan(t *testing.T) {
 	ownedBy := func(uid string) string {
 		return "ownerReferences: [{apiVersion: v1, kind: Secret, name: owner, uid: " + uid + "}]"
 	}
-	reader := fakeCluster{objects: fixture.Objects(t, "{"+secretKind+", metadata: {name: owner, namespace: shop, uid: live}}")}
+	reader := &stub.Cluster{Objects: fixture.Objects(t, "{"+secretKind+", metadata: {name: owner, namespace: shop, uid: live}}")}
 	deletion := &plan.Object{Ref: object.Ref{Kind: "Secret", Name: "old"}, Op: plan.OpDelete}
 	inOrder := func(stages ...order.Stage) Rule { return CheckStages(func(*plan.Plan) []order.Stage { return stages }) }
 	for name, c := range map[string]struct {

@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,67 +8,17 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/engine/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
-
-// fakeCluster serves some objects. It accepts each dry run, unless refusal is set.
-type fakeCluster struct {
-	Reader
-	objects []object.Object
-	refusal error
-}
-
-func (fakeCluster) Context() cluster.ContextInfo { return cluster.ContextInfo{} }
-
-func (fakeCluster) Mapping(_ context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error) {
-	gvk := gk.WithVersion(cmp.Or(version, "v1"))
-	resource, _ := meta.UnsafeGuessKindToResource(gvk)
-	return cluster.Mapping{GVK: gvk, GVR: resource, Namespaced: true}, nil
-}
-
-func (fakeCluster) Schema(context.Context, schema.GroupVersionKind) (*openapi.Schema, error) {
-	return nil, nil
-}
-
-func (fakeCluster) SchemaVersion(context.Context, schema.GroupVersion) (string, error) {
-	return "", nil
-}
-
-func (c fakeCluster) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions) (found []*unstructured.Unstructured, _ error) {
-	for _, o := range c.objects {
-		if o.Ref().Kind == m.GVK.Kind {
-			found = append(found, o.Unstructured())
-		}
-	}
-	return found, nil
-}
-
-func (c fakeCluster) Get(_ context.Context, m cluster.Mapping, _, name string) (*unstructured.Unstructured, error) {
-	for _, o := range c.objects {
-		if o.Ref().Kind == m.GVK.Kind && o.Name() == name {
-			return o.Unstructured(), nil
-		}
-	}
-	return nil, apierrors.NewNotFound(m.GVR.GroupResource(), name)
-}
-
-func (c fakeCluster) Apply(_ context.Context, _ cluster.Mapping, sent map[string]any, _ cluster.ApplyOptions) (*unstructured.Unstructured, error) {
-	return &unstructured.Unstructured{Object: sent}, c.refusal
-}
 
 // ruleCase has the versions of one object, without its kind and name. An empty version is missing.
 type ruleCase struct {
@@ -125,7 +73,7 @@ func (c ruleCase) newSubject(t *testing.T) *subject {
 		}
 		return fixture.Body(t, "{"+c.kind+", "+name+strings.TrimPrefix(text, "metadata: {")+"}")
 	}
-	reader := fakeCluster{objects: fixture.Objects(t, c.others)}
+	reader := &stub.Cluster{Objects: fixture.Objects(t, c.others)}
 	p := &Planner{Cluster: reader, Policy: ManifestPolicy(), currentInputs: withRules()}
 	p.Rules = defaultRules(t)
 	in := Input{Manifest: "m", Record: state.RecordOf("m", nil)}
