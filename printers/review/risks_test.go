@@ -52,6 +52,7 @@ func TestRisksAreNamed(t *testing.T) {
 		"limit":                        {container("resources: {limits: {cpu: 1«, memory: 1Gi|»}}"), "lost-limit: loses its memory limit"},
 		"minor version":                {image("«7.2.1|7.4.0»"), ""},
 		"major version":                {image("«7.2.1|8.0.0»"), "major-version: gets a new major version of redis"},
+		"no patch number":              {image("«6.2|7.0»"), "major-version: gets a new major version of redis"},
 		"short tags":                   {image("«7|8»"), ""},
 		"dates":                        {image("«2026.12.1|2027.1.0»"), ""},
 		"lower version":                {image("«7.2.1|7.0.0»"), "lower-version: gets a lower version of redis"},

@@ -66,13 +66,14 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (dec
 
 // selectPasswords leaves out the certificates, and the private keys that are renewed with theirs.
 func (u *upgrade) selectPasswords(desired map[string]any, keys []string) []string {
-	return slices.DeleteFunc(keys, func(key string) bool {
-		var certificates object.Certificates
-		for _, secret := range indexSecrets(u.Objects, u.Hooks) {
-			certificates.Add(secret)
-		}
-		return certificates.Has(fields.TextAt(desired, "data", key))
-	})
+	if len(keys) == 0 {
+		return nil
+	}
+	var certificates object.Certificates
+	for _, secret := range indexSecrets(u.Objects, u.Hooks) {
+		certificates.Add(secret)
+	}
+	return slice.Reject(keys, func(key string) bool { return certificates.Has(fields.TextAt(desired, "data", key)) })
 }
 
 // findReaderWithData returns a workload that reads a Secret, and its bound claim. claim is empty without one.

@@ -113,3 +113,32 @@ func TestRecreatedObjectsNameTheirLostClaims(t *testing.T) {
 		assert.ElementsMatch(t, want, o.NameLostClaims())
 	}
 }
+
+func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
+	secret := func(password string) object.Object {
+		return fixture.Objects(t, "{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: shop}, data: {password: "+password+"}}")[0]
+	}
+	reader := fixture.Objects(t, "{apiVersion: apps/v1, kind: Deployment, metadata: {name: db, namespace: shop}, spec: {template: {spec: {"+
+		"containers: [{name: db, envFrom: [secretRef: {name: db}]}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}}}")[0]
+	for name, c := range map[string]struct {
+		// second is the password of another rendering.
+		second, claim string
+		remarks       int
+	}{
+		"generated, for a bound PVC": {"dGhpcmQ=", "spec: {volumeName: disk}, status: {phase: Bound}", 1},
+		"generated, without data":    {"dGhpcmQ=", "status: {phase: Pending}", 0},
+		"chosen by the user":         {"bmV3", "spec: {volumeName: disk}, status: {phase: Bound}", 0},
+	} {
+		claim := fixture.Objects(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, "+c.claim+"}")[0]
+		u := &upgrade{
+			Service:       &Service{Cluster: oneClaim{claim: claim}},
+			arranged:      arranged{parts: []part{{object: reader}}},
+			secondSecrets: map[string]map[string]any{"db": secret(c.second).Body},
+		}
+		desired := secret("bmV3")
+		o := &plan.Object{Ref: desired.Ref(), Op: plan.OpUpdate, Desired: desired, Live: secret("b2xk").Body}
+		p, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{o}}, u.warnAboutPasswords)
+		require.NoError(t, err, name)
+		assert.Len(t, p.Remarks, c.remarks, name)
+	}
+}

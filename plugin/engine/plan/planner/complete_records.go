@@ -95,7 +95,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) (r plan.Repair)
 	case in.Record.BodiesLost:
 		r.Reason = "the record's copy of the last apply is lost"
 	case hasLostKey:
-		r.Reason = "the key for the record's Secret hashes is lost"
+		r.Reason = "the key for the record's Secret hashes is missing"
 	case stale > 0 && !in.Record.Exists:
 		r.Unrecorded = stale
 		r.Reason = "apply will add " + wording.Count(stale, "object") + " to the record, which counts as a difference"

@@ -24,7 +24,7 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 	}{
 		"nothing":                       {key: []byte("the old one")},
 		"the bodies":                    {key: []byte("the old one"), lost: true, want: "the record's copy of the last apply is lost"},
-		"the key":                       {isKeyLost: true, want: "the key for the record's Secret hashes is lost"},
+		"the key":                       {isKeyLost: true, want: "the key for the record's Secret hashes is missing"},
 		"no permission to read the key": {},
 	}
 	for name, tt := range tests {

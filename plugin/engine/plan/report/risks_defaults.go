@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -104,10 +103,10 @@ func listPortNumbers(policy Object, all []*plan.Object) map[string]any {
 			numbers[key] = port["containerPort"]
 		}
 	}
-	selector := labels.SelectorFromSet(toLabels(fields.MapAt(policy.After, "spec", "podSelector", "matchLabels")))
+	selector := labels.SelectorFromSet(kinds.ReadLabels(fields.MapAt(policy.After, "spec", "podSelector", "matchLabels")))
 	for _, o := range all {
 		template := kinds.Template(o.Ref, o.Desired.Body)
-		isSelected := o.Ref.Namespace == policy.Namespace && selector.Matches(toLabels(fields.MapAt(template, "metadata", "labels")))
+		isSelected := o.Ref.Namespace == policy.Namespace && selector.Matches(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels")))
 		for _, container := range kinds.Containers(fields.MapAt(template, "spec")) {
 			for _, port := range fields.MapsAt(container, "ports") {
 				add("egress", port)
@@ -118,12 +117,4 @@ func listPortNumbers(policy Object, all []*plan.Object) map[string]any {
 		}
 	}
 	return numbers
-}
-
-func toLabels(values map[string]any) labels.Set {
-	set := labels.Set{}
-	for key, value := range values {
-		set[key] = fmt.Sprint(value)
-	}
-	return set
 }

@@ -62,7 +62,7 @@ func (c Change) raisesMajorVersion() bool {
 	return c.IsImage() && RaisesMajorVersion(before, after)
 }
 
-// RaisesMajorVersion compares two images of one repository, with tags of the form X.Y.Z.
+// RaisesMajorVersion compares two images of one repository, with tags of the form X.Y or X.Y.Z. A lone number may count builds.
 func RaisesMajorVersion(oldImage, newImage string) bool {
 	before := parseImage(oldImage)
 	after := parseImage(newImage)
@@ -73,7 +73,7 @@ func RaisesMajorVersion(oldImage, newImage string) bool {
 	}
 	oldNumbers := parseNumbers(old[2])
 	newNumbers := parseNumbers(next[2])
-	return len(oldNumbers) == 3 && len(newNumbers) == 3 && oldNumbers[0] < newNumbers[0] && newNumbers[0] <= maxMajorVersion
+	return len(oldNumbers) > 1 && len(newNumbers) > 1 && oldNumbers[0] < newNumbers[0] && newNumbers[0] <= maxMajorVersion
 }
 
 // describeVersions names the image or the field. The row of the change has the versions.
