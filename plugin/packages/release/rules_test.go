@@ -2,6 +2,8 @@ package release
 
 import (
 	"context"
+	"encoding/base64"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -115,6 +117,8 @@ func TestRecreatedObjectsNameTheirLostClaims(t *testing.T) {
 }
 
 func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
+	const bound = "spec: {volumeName: disk}, status: {phase: Bound}"
+	hash := base64.StdEncoding.EncodeToString([]byte("$2a$10$" + strings.Repeat("a", 53)))
 	secret := func(password string) object.Object {
 		return fixture.Objects(t, "{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: shop}, data: {password: "+password+"}}")[0]
 	}
@@ -122,12 +126,13 @@ func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
 		"containers: [{name: db, envFrom: [secretRef: {name: db}]}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}}}")[0]
 	for name, c := range map[string]struct {
 		// second is the password of another rendering.
-		second, claim string
-		remarks       int
+		first, second, claim string
+		remarks              int
 	}{
-		"generated, for a bound PVC": {"dGhpcmQ=", "spec: {volumeName: disk}, status: {phase: Bound}", 1},
-		"generated, without data":    {"dGhpcmQ=", "status: {phase: Pending}", 0},
-		"chosen by the user":         {"bmV3", "spec: {volumeName: disk}, status: {phase: Bound}", 0},
+		"generated, for a bound PVC": {"bmV3", "dGhpcmQ=", bound, 1},
+		"a salted hash":              {hash, "dGhpcmQ=", bound, 0},
+		"generated, without data":    {"bmV3", "dGhpcmQ=", "status: {phase: Pending}", 0},
+		"chosen by the user":         {"bmV3", "bmV3", bound, 0},
 	} {
 		claim := fixture.Objects(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, "+c.claim+"}")[0]
 		u := &upgrade{
@@ -135,7 +140,7 @@ func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
 			arranged:      arranged{parts: []part{{object: reader}}},
 			secondSecrets: map[string]map[string]any{"db": secret(c.second).Body},
 		}
-		desired := secret("bmV3")
+		desired := secret(c.first)
 		o := &plan.Object{Ref: desired.Ref(), Op: plan.OpUpdate, Desired: desired, Live: secret("b2xk").Body}
 		p, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{o}}, u.warnAboutPasswords)
 		require.NoError(t, err, name)

@@ -69,14 +69,15 @@ func (cv *clusterView) listCertificates() (all object.Certificates) {
 	return all
 }
 
-// listReplacedPasswords returns the keys of a Secret that lose their live values, except certificates and their keys.
+// listReplacedPasswords returns the keys of a Secret that lose their live values, except certificates, their keys, and salted hashes.
 func listReplacedPasswords(live, desired map[string]any, certificates object.Certificates) sets.Set[string] {
 	isOfTLS := fields.TextAt(desired, "type") == string(corev1.SecretTypeTLS)
 	keys := slice.Filter(fields.SortedKeys(fields.MapAt(desired, "data")), func(key string) bool {
 		earlier := fields.TextAt(live, "data", key)
 		next := fields.TextAt(desired, "data", key)
 		isCertificate := certificates.Has(next) || (isOfTLS && (key == corev1.TLSCertKey || key == corev1.TLSPrivateKeyKey))
-		return earlier != "" && next != earlier && !isCertificate
+		isHashedAgain := object.IsSaltedHash(earlier) && object.IsSaltedHash(next)
+		return earlier != "" && next != earlier && !isCertificate && !isHashedAgain
 	})
 	return sets.New(keys...)
 }
