@@ -21,7 +21,7 @@ configmap() { kubectl create configmap "$1" --dry-run=client -o yaml; }
 export TAZUNA_DESTROY_EXECUTABLE=true
 `
 
-	afterProduction = `release() { kubectl tazuna apply -e prod --prune --atomic --fail-fast --yes "$@"; }
+	afterProduction = `release() { kubectl tazuna apply -e prod --prune --atomic --yes "$@"; }
 nightly() { kubectl tazuna diff -e prod --prune --keep-images --keep-set --fail-on added,hidden-tag; }
 web=registry.example.com/shop/web
 live web:1.4.2-fix deployment/web

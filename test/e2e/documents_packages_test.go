@@ -89,7 +89,7 @@ func TestPackagesTroubleshooting(t *testing.T) {
 			"kubectl tazuna packages uninstall":  "see packages-install.txtar",
 		},
 	}, readPackagesPage(t, "run.md", "repo: "+exampleRegistry, "scheme: HTTP\n    repo: "+host))
-	failingReplay := []string{"--bundle ./chat", "--bundle packages/chat" + exitsWithOne}
+	failingReplay := []string{"--bundle ./chat 2>&1", "--bundle packages/chat 2>&1", "--bundle ./chat", "--bundle packages/chat" + exitsWithOne}
 	w.follow(t, reader{prepare: "./delete-files", patience: patienceOfPackages, fill: failingReplay}, readPackagesPage(t, "debug.md"))
 }
 

@@ -35,8 +35,10 @@ same fast "$(kubectl get configmap settings -n "$NAMESPACE" -o 'jsonpath={.data.
 func startReaders() map[string]reader {
 	return map[string]reader{
 		"docs/quick-start.md": {
-			env:  []string{"TAZUNA_VIEW=changes", "COLUMNS=100"},
-			fill: []string{"tazuna apply --yes", "tazuna apply --yes" + exitsWithThree},
+			env:     []string{"TAZUNA_VIEW=changes", "COLUMNS=100"},
+			prepare: `kubectl config rename-context "$(kubectl config current-context)" kind-kind`,
+			// The page says that a script can't apply the wrong selector.
+			fill: []string{"kubectl tazuna apply --fail-on=-endpoints", "kubectl tazuna apply --yes" + exitsWithThree + "; kubectl tazuna apply --yes --fail-on=-endpoints"},
 		},
 		"README.md": {
 			prepare: beforeReadme + webChart,
@@ -47,12 +49,15 @@ func startReaders() map[string]reader {
 				"-n shop", "-n $NAMESPACE",
 				"kubectl tazuna packages dev blog -n sandbox --instance my-blog", startDev,
 			},
-			skip:  map[string]string{"make ": "CI runs the make targets", "export PATH": "the tests have the program on their PATH"},
+			skip: map[string]string{
+				"make ":        "CI runs the make targets",
+				"export PATH":  "the tests have the program on their PATH",
+				"kubectl krew": "make release-check installs with krew",
+			},
 			later: stopDev,
 		},
 		"docs/install.md": {
 			skip: map[string]string{
-				"kubectl krew": "needs krew",
 				"make ":        "the binary under test is already built",
 				"install bin/": "writes outside the sandbox",
 				"kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",

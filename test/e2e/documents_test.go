@@ -54,7 +54,7 @@ func readers() map[string]reader {
 
 // TestDocuments runs the examples in the documents, each document in an empty home directory. If a
 // block has a file name, it writes the file. It runs commands in order and compares their output
-// with the console block. In an output, "..." matches any text.
+// with the console block, see shows.
 //
 //nolint:tparallel // the documents share one record, so they run one after the other
 func TestDocuments(t *testing.T) {
@@ -192,13 +192,8 @@ func (b *sandbox) runCommand(t *testing.T, r reader, command string, want *strin
 	}
 	require.Contains(t, allowed, code, "%s\n%s", command, out)
 	if want != nil {
-		assert.Regexp(t, "(?s)^"+pattern(*want)+"\n*$", out, command)
+		assert.True(t, shows(out, *want), "%s\nthe document has:\n%s\nthe output is:\n%s", command, *want, out)
 	}
-}
-
-// shows reports whether an output matches the document.
-func shows(out, want string) bool {
-	return regexp.MustCompile("(?s)^" + pattern(want) + "\n*$").MatchString(out)
 }
 
 var (
@@ -228,15 +223,6 @@ func commandsOf(block string) []string {
 		open = strings.HasSuffix(line, "|") || strings.HasSuffix(line, `\`)
 	}
 	return out
-}
-
-// pattern returns a regular expression for an output with "...".
-func pattern(want string) string {
-	parts := strings.Split(strings.TrimRight(want, "\n"), "...")
-	for i := range parts {
-		parts[i] = regexp.QuoteMeta(parts[i])
-	}
-	return strings.Join(parts, ".*")
 }
 
 // shell runs a script in the home directory with the plugin on its PATH. It returns the output and

@@ -29,6 +29,7 @@ func TestDocumentedCommandsExist(t *testing.T) {
 			continue
 		}
 		for _, code := range quotedCode.FindAllString(files[name], -1) {
+			code = strings.ReplaceAll(code, `"kubectl`, "\nkubectl") // a message may quote several commands
 			for _, match := range ourCommand.FindAllStringSubmatch(code, -1) {
 				looked++
 				for _, wrong := range unknownWords(files, strings.Fields(match[1]), match[2]) {
