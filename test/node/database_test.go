@@ -145,9 +145,8 @@ func (d *databaseLife) step(wantCode int, args ...string) {
 func TestADatabaseKeepsItsRowsAndItsPassword(t *testing.T) {
 	d := newDatabaseLife(t)
 	d.release(0, "release", "1")
-	d.release(3, "release", "2")
+	d.release(0, "release", "2") // the files have a rolling update
 	d.release(0, "strategy", "Recreate")
-	d.release(0, "release", "2")
 	d.release(1, "migration", "select nothing")
 	d.release(1, "isHealthy", "false", "--atomic", "--timeout=30s")
 	d.release(0, "release", "3")

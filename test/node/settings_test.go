@@ -27,6 +27,9 @@ func TestChangedSettingReachesThePods(t *testing.T) {
 	assert.NotContains(t, s.tazuna(0, "status", s.namespace, "-o", "json"), "stale-config")
 
 	s.apply(0, files("third"))
-	assert.Equal(t, "second", readMode())
+	assert.Equal(t, "third", readMode())
+
+	s.apply(0, files("fourth"), "--restart-stale=false")
+	assert.Equal(t, "third", readMode())
 	assert.Contains(t, s.tazuna(0, "status", s.namespace, "-o", "json"), "stale-config")
 }
