@@ -255,7 +255,7 @@ func TestExtractEndsWithItsContext(t *testing.T) {
 // TestDocumentedLimitsMatchTheDefaults compares the reference with the default limits.
 func TestDocumentedLimitsMatchTheDefaults(t *testing.T) {
 	var words []string
-	for _, page := range []string{"tazuna-yaml.md", "limits.md"} {
+	for _, page := range []string{"tazuna-yaml.md", "limits.md", "scripting.md"} {
 		document, err := os.ReadFile("../../../docs/reference/" + page)
 		require.NoError(t, err)
 		words = append(words, strings.Fields(string(document))...)
