@@ -36,7 +36,9 @@ func (u *upgrade) warnAboutPasswords(ctx context.Context, d *planner.Draft) (dec
 		}
 		desired := object.FoldStringData(o.Desired.Body)
 		replaced := u.selectPasswords(desired, plan.ListReplacedKeys(o.Live, desired))
-		replaced = slice.Reject(replaced, func(key string) bool { return object.IsSaltedHash(fields.TextAt(desired, "data", key)) })
+		replaced = slice.Reject(replaced, func(key string) bool {
+			return object.AreSaltedHashes(fields.TextAt(o.Live, "data", key), fields.TextAt(desired, "data", key))
+		})
 		if len(replaced) == 0 {
 			continue
 		}

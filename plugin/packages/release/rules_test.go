@@ -118,7 +118,9 @@ func TestRecreatedObjectsNameTheirLostClaims(t *testing.T) {
 
 func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
 	const bound = "spec: {volumeName: disk}, status: {phase: Bound}"
-	hash := base64.StdEncoding.EncodeToString([]byte("$2a$10$" + strings.Repeat("a", 53)))
+	hash := func(salt string) string {
+		return base64.StdEncoding.EncodeToString([]byte("$2a$10$" + strings.Repeat(salt, 53)))
+	}
 	secret := func(password string) object.Object {
 		return fixture.Objects(t, "{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: shop}, data: {password: "+password+"}}")[0]
 	}
@@ -126,13 +128,14 @@ func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
 		"containers: [{name: db, envFrom: [secretRef: {name: db}]}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}}}")[0]
 	for name, c := range map[string]struct {
 		// second is the password of another rendering.
-		first, second, claim string
-		remarks              int
+		live, first, second, claim string
+		remarks                    int
 	}{
-		"generated, for a bound PVC": {"bmV3", "dGhpcmQ=", bound, 1},
-		"a salted hash":              {hash, "dGhpcmQ=", bound, 0},
-		"generated, without data":    {"bmV3", "dGhpcmQ=", "status: {phase: Pending}", 0},
-		"chosen by the user":         {"bmV3", "bmV3", bound, 0},
+		"generated, for a bound PVC": {"b2xk", "bmV3", "dGhpcmQ=", bound, 1},
+		"a salted hash":              {hash("a"), hash("b"), hash("c"), bound, 0},
+		"a hash for a password":      {"b2xk", hash("b"), hash("c"), bound, 1},
+		"generated, without data":    {"b2xk", "bmV3", "dGhpcmQ=", "status: {phase: Pending}", 0},
+		"chosen by the user":         {"b2xk", "bmV3", "bmV3", bound, 0},
 	} {
 		claim := fixture.Objects(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, "+c.claim+"}")[0]
 		u := &upgrade{
@@ -141,7 +144,7 @@ func TestReplacedPasswordsOfAVolumeGetAWarning(t *testing.T) {
 			secondSecrets: map[string]map[string]any{"db": secret(c.second).Body},
 		}
 		desired := secret(c.first)
-		o := &plan.Object{Ref: desired.Ref(), Op: plan.OpUpdate, Desired: desired, Live: secret("b2xk").Body}
+		o := &plan.Object{Ref: desired.Ref(), Op: plan.OpUpdate, Desired: desired, Live: secret(c.live).Body}
 		p, err := ruletest.Finish(t, plan.Plan{Objects: []*plan.Object{o}}, u.warnAboutPasswords)
 		require.NoError(t, err, name)
 		assert.Len(t, p.Remarks, c.remarks, name)

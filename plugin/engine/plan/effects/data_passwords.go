@@ -76,8 +76,7 @@ func listReplacedPasswords(live, desired map[string]any, certificates object.Cer
 		earlier := fields.TextAt(live, "data", key)
 		next := fields.TextAt(desired, "data", key)
 		isCertificate := certificates.Has(next) || (isOfTLS && (key == corev1.TLSCertKey || key == corev1.TLSPrivateKeyKey))
-		isHashedAgain := object.IsSaltedHash(earlier) && object.IsSaltedHash(next)
-		return earlier != "" && next != earlier && !isCertificate && !isHashedAgain
+		return earlier != "" && next != earlier && !isCertificate && !object.AreSaltedHashes(earlier, next)
 	})
 	return sets.New(keys...)
 }
