@@ -16,6 +16,8 @@ var (
 	// tagVersionPattern is versionPattern for the tag of an image, which may lack the minor and the patch number.
 	tagVersionPattern = regexp.MustCompile(`^()v?(\d{1,4}(?:\.\d{1,9}){0,2})([-+].*|)$`)
 	preReleasePattern = regexp.MustCompile(`^-(alpha|beta|rc)`)
+	// datePattern matches the numbers of a tag that starts with a year, such as 2027.1.0 or 27.01.
+	datePattern = regexp.MustCompile(`^(\d{4}|\d\d\.0\d)`)
 )
 
 // LowersVersion reports whether a change replaces a semantic version with a lower one, also in the tag of an image.
@@ -54,9 +56,6 @@ func parseNumbers(version string) []int {
 	return numbers
 }
 
-// maxMajorVersion keeps a new year in a tag such as 2027.1.0 from counting.
-const maxMajorVersion = 999
-
 func (c Change) raisesMajorVersion() bool {
 	before, after, _ := c.Texts()
 	return c.IsImage() && RaisesMajorVersion(before, after)
@@ -71,9 +70,12 @@ func RaisesMajorVersion(oldImage, newImage string) bool {
 	if before.Repository != after.Repository || old == nil || next == nil {
 		return false
 	}
+	if datePattern.MatchString(old[2]) || datePattern.MatchString(next[2]) {
+		return false
+	}
 	oldNumbers := parseNumbers(old[2])
 	newNumbers := parseNumbers(next[2])
-	return len(oldNumbers) > 1 && len(newNumbers) > 1 && oldNumbers[0] < newNumbers[0] && newNumbers[0] <= maxMajorVersion
+	return len(oldNumbers) > 1 && len(newNumbers) > 1 && oldNumbers[0] < newNumbers[0]
 }
 
 // describeVersions names the image or the field. The row of the change has the versions.
