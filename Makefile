@@ -12,7 +12,8 @@ VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo 
 LDFLAGS := -s -w -X main.version=$(VERSION)
 
 GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
-GORELEASER := github.com/goreleaser/goreleaser/v2@v2.20.7
+# Not every module proxy serves the dependencies of v2.20.7. Run `make release-check` after a change.
+GORELEASER := github.com/goreleaser/goreleaser/v2@v2.20.6
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 KREW := sigs.k8s.io/krew/cmd/krew@v0.4.4
 VALIDATE_KREW := sigs.k8s.io/krew/cmd/validate-krew-manifest@v0.4.4
