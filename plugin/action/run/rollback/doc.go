@@ -36,4 +36,5 @@
 //   - Without --prune, a later object stays if its deletion could lose data, or would stop the rollback.
 //   - Consent to a replacement covers undoing it, except for the kinds that --prune-protected guards.
 //   - The start of a run only covers the objects that it has written, or interrupted runs just before it.
+//     The target of a new autoscaler counts as written.
 package rollback

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -71,7 +72,7 @@ type Start struct {
 	leftover []plan.Leftover
 }
 
-// FindStart finds the earlier state of each object that the run has written, or an interrupted run before it.
+// FindStart finds the earlier state of each object that the run has changed, or an interrupted run before it.
 func (r FailedRun) FindStart() *Start {
 	s := &Start{
 		LeftAlone:    map[string][]state.Entry{},
@@ -86,12 +87,13 @@ func (r FailedRun) FindStart() *Start {
 	for _, earlier := range r.Interrupted {
 		s.replaced = append(s.replaced, earlier.Replaced...)
 	}
+	scaled := r.findNewlyScaled()
 	for _, o := range r.listObjects() {
 		earlier := r.Interrupted[o.Manifest]
 		switch {
 		case earlier != nil && earlier.Changed.Has(o.Ref):
 			s.add(o, earlier.findOrigin(o))
-		case r.Written[o.Ref]:
+		case r.Written[o.Ref], scaled.Has(o.Ref) && o.Live != nil && !o.Ownership.IsNewToRecord:
 			s.add(o, r.findOrigin(o))
 		case o.Ownership.IsNewToRecord && o.Ownership.Untracked && r.canReturn(o):
 			s.add(o, r.findOrigin(o))
@@ -100,6 +102,18 @@ func (r FailedRun) FindStart() *Start {
 		}
 	}
 	return s
+}
+
+// findNewlyScaled returns the targets of the autoscalers that the run has created. Their replicas may have changed
+// without a write of the run.
+func (r FailedRun) findNewlyScaled() sets.Set[object.Ref] {
+	targets := sets.New[object.Ref]()
+	for _, o := range r.Plan.Objects {
+		if target, scales := links.FindScaled(o.Ref, o.Desired.Body); scales && o.Live == nil && r.Written[o.Ref] {
+			targets.Insert(target)
+		}
+	}
+	return targets
 }
 
 // NewDestination returns the start as the destination of a rollback. recorded are the entries that the written
