@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/source/builder/override"
 )
 
@@ -66,7 +67,7 @@ func (o *chartObserver) readHistory(t *testing.T, withDeletions bool) (history [
 		return n
 	}
 	slices.SortFunc(events, func(a, b watch.Event) int { return cmp.Compare(version(a), version(b)) })
-	for _, e := range events {
+	for _, e := range mergeRecreations(events) {
 		u := e.Object.(*unstructured.Unstructured)
 		name, hook := u.GetKind()+" "+u.GetName(), u.GetAnnotations()["helm.sh/hook"]
 		before, content := o.existing[name], u.GetAnnotations()[contentAnnotation]+" "+hook+o.numberGenerated(u)
@@ -83,6 +84,20 @@ func (o *chartObserver) readHistory(t *testing.T, withDeletions bool) (history [
 		}
 	}
 	return history
+}
+
+// mergeRecreations turns the deletion of a Secret or a ConfigMap into an update if the next event creates it again.
+func mergeRecreations(events []watch.Event) (merged []watch.Event) {
+	ref := func(e watch.Event) object.Ref { return object.RefOf(e.Object.(*unstructured.Unstructured).Object) }
+	for i, e := range events {
+		isSettings := ref(e).Kind == "Secret" || ref(e).Kind == "ConfigMap"
+		if i > 0 && isSettings && events[i-1].Type == watch.Deleted && ref(events[i-1]) == ref(e) {
+			merged = merged[:len(merged)-1]
+			e.Type = watch.Modified
+		}
+		merged = append(merged, e)
+	}
+	return merged
 }
 
 // numberGenerated returns a name for the generated value of an object that is equal for all players, or "".

@@ -27,6 +27,7 @@ func differencesFromHelm() []string {
 		"`destroy` needs the chart and the values of its deletion hooks.",                                                                         // it gets them
 		"After a rollback that changed no object, `destroy` still needs the values of the last `apply`.",                                          // an object changes with each deletion hook
 		"A finished Job or Pod of an earlier run is replaced, whatever the hook's delete policy.",                                                 // no policy keeps a completed Job
+		"A hook's Secret or ConfigMap is updated in place, unless the server refuses that.",                                                       // mergeRecreations
 		"A failed installation is installed again.",                                                                                               // only upgrades fail
 	}
 }
