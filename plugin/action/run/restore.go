@@ -167,6 +167,7 @@ func (restorer restorePlanner) compare(ctx context.Context, set *manifestSet, p 
 		in.RestoredHooks = r.Hooks
 		in.Returned = returned
 		in.Unrecorded = sets.New(restorer.destination.Unrecorded...)
+		in.EarlierCounts = restorer.destination.EarlierCounts
 		in.Replaceable = restorer.destination.ListReplaceable()
 		in.KeepsEdits = !restorer.destination.IsCurrent
 		set.addInput(in, nil)

@@ -39,6 +39,8 @@ type Destination struct {
 	Returned []object.Ref
 	// Unrecorded are the objects that interrupted runs may have written since, although the record lacks that.
 	Unrecorded []object.Ref
+	// EarlierCounts has the replicas of the workloads whose autoscalers a failed run has created.
+	EarlierCounts map[object.Ref]int64
 	// Covers selects the objects of the rollback. The others stay as they are. If it is nil, it selects all.
 	Covers func(object.Ref) bool
 	// Earlier has the secret values that runs have kept in the cluster, by namespace.

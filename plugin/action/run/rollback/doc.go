@@ -36,5 +36,5 @@
 //   - Without --prune, a later object stays if its deletion could lose data, or would stop the rollback.
 //   - Consent to a replacement covers undoing it, except for the kinds that --prune-protected guards.
 //   - The start of a run only covers the objects that it has written, or interrupted runs just before it.
-//     The target of a new autoscaler counts as written.
+//     The target of a new autoscaler counts as written, and returns to its live count from before the run.
 package rollback

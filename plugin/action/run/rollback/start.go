@@ -48,10 +48,11 @@ type Start struct {
 	Outliving []plan.Leftover
 
 	run FailedRun
-	// entries, snapshots and replaced are those of the Destination.
+	// entries, snapshots, replaced and counts are those of the Destination.
 	entries   []state.Entry
 	snapshots map[object.Ref][]map[string]any
 	replaced  []object.Ref
+	counts    map[object.Ref]int64
 	// writable has the objects that the rollback may write. It deletes those without an entry.
 	writable sets.Set[object.Ref]
 	// onlyRecorded has the objects that the run has added to a record without a write. They leave it again if they are
@@ -77,6 +78,7 @@ func (r FailedRun) FindStart() *Start {
 	s := &Start{
 		LeftAlone:    map[string][]state.Entry{},
 		run:          r,
+		counts:       r.findEarlierCounts(),
 		snapshots:    map[object.Ref][]map[string]any{},
 		writable:     sets.New[object.Ref](),
 		onlyRecorded: sets.New[object.Ref](),
@@ -87,13 +89,13 @@ func (r FailedRun) FindStart() *Start {
 	for _, earlier := range r.Interrupted {
 		s.replaced = append(s.replaced, earlier.Replaced...)
 	}
-	scaled := r.findNewlyScaled()
 	for _, o := range r.listObjects() {
 		earlier := r.Interrupted[o.Manifest]
+		_, isNewlyScaled := s.counts[o.Ref]
 		switch {
 		case earlier != nil && earlier.Changed.Has(o.Ref):
 			s.add(o, earlier.findOrigin(o))
-		case r.Written[o.Ref], scaled.Has(o.Ref) && o.Live != nil && !o.Ownership.IsNewToRecord:
+		case r.Written[o.Ref], isNewlyScaled && !o.Ownership.IsNewToRecord:
 			s.add(o, r.findOrigin(o))
 		case o.Ownership.IsNewToRecord && o.Ownership.Untracked && r.canReturn(o):
 			s.add(o, r.findOrigin(o))
@@ -104,16 +106,21 @@ func (r FailedRun) FindStart() *Start {
 	return s
 }
 
-// findNewlyScaled returns the targets of the autoscalers that the run has created. Their replicas may have changed
+// findEarlierCounts returns the replicas that the targets of the run's new autoscalers had before it. They may have changed
 // without a write of the run.
-func (r FailedRun) findNewlyScaled() sets.Set[object.Ref] {
-	targets := sets.New[object.Ref]()
+func (r FailedRun) findEarlierCounts() map[object.Ref]int64 {
+	planned := indexObjects(r.Plan)
+	counts := map[object.Ref]int64{}
 	for _, o := range r.Plan.Objects {
-		if target, scales := links.FindScaled(o.Ref, o.Desired.Body); scales && o.Live == nil && r.Written[o.Ref] {
-			targets.Insert(target)
+		target, scales := links.FindScaled(o.Ref, o.Desired.Body)
+		if !scales || o.Live != nil || !r.Written[o.Ref] || planned[target] == nil {
+			continue
+		}
+		if count, hasCount := (object.Path{"spec", "replicas"}).In(planned[target].Live).(int64); hasCount {
+			counts[target] = count
 		}
 	}
-	return targets
+	return counts
 }
 
 // NewDestination returns the start as the destination of a rollback. recorded are the entries that the written
@@ -143,6 +150,7 @@ func (s *Start) NewDestination(recorded []state.Entry) Destination {
 		Replaced:           s.replaced,
 		Returned:           s.returned,
 		Unrecorded:         unrecorded,
+		EarlierCounts:      s.counts,
 		Snapshots:          s.snapshots,
 		RestoresSecrets:    true,
 		SkipsLost:          true,

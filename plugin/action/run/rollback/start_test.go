@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func body(t *testing.T, text string) map[string]any {
@@ -341,5 +342,32 @@ func TestDeletedCurrentHolderWithoutARecordedBodyReturnsFromItsLiveValues(t *tes
 		for _, o := range b.Objects {
 			assert.Equal(t, body(t, fast)["data"], o.Body["data"])
 		}
+	}
+}
+
+func TestRollbackKnowsCountsBeforeNewAutoscalers(t *testing.T) {
+	const web = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: x}, spec: {replicas: %d}}"
+	const target = "metadata: {name: web, namespace: x}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}"
+	const autoscaler = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, " + target
+	for name, c := range map[string]struct {
+		desired, live         string
+		isWritten, isRestored bool
+	}{
+		"a new autoscaler":     {desired: autoscaler, isWritten: true, isRestored: true},
+		"a new one of KEDA":    {desired: "{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, " + target, isWritten: true, isRestored: true},
+		"one that was skipped": {desired: autoscaler},
+		"one that existed":     {desired: autoscaler, live: autoscaler, isWritten: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newTestbed(t)
+			workload := w.did(plan.OpNone, fmt.Sprintf(web, 3), "")
+			workload.Live = fixture.Body(t, fmt.Sprintf(web, 6))
+			w.run.Written[workload.Ref] = false
+			w.run.Written[w.did(plan.OpCreate, c.desired, c.live).Ref] = c.isWritten
+			d := w.back(w.recorded(fmt.Sprintf(web, 3))).destination
+
+			assert.Equal(t, c.isRestored, d.Covers(workload.Ref))
+			assert.Equal(t, c.isRestored, d.EarlierCounts[workload.Ref] == 6)
+		})
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kube/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -81,6 +82,8 @@ type subject struct {
 	differsOnlyByRules bool
 	// scaled is set if an autoscaler in the input targets the object.
 	scaled bool
+	// earlierCount is from Input.EarlierCounts.
+	earlierCount fields.Value
 	// losesAutoscaler is set if the run means to delete its autoscaler.
 	losesAutoscaler bool
 	// newNamespace is set if the same run creates the object's namespace.
@@ -229,6 +232,7 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	s.keepsEdits = in.KeepsEdits
 	s.isReplaceable = in.Replaceable.Has(ref)
 	s.isUnrecorded = in.Unrecorded.Has(ref)
+	s.earlierCount.V, s.earlierCount.OK = in.EarlierCounts[ref]
 	s.Masking = newMasking(p, s.entry, s.previous.entry)
 	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error

@@ -66,10 +66,11 @@ func managed(t testing.TB, fields map[string]string) compare.Ownership {
 	var entries []map[string]any
 	for who, set := range fields {
 		name, op, _ := strings.Cut(who, "/")
+		op, subresource, _ := strings.Cut(op, "/")
 		var parsed any
 		require.NoError(t, json.Unmarshal([]byte(set), &parsed))
 		entries = append(entries, map[string]any{
-			"manager": name, "operation": op, "apiVersion": "apps/v1",
+			"manager": name, "operation": op, "subresource": subresource, "apiVersion": "apps/v1",
 			"fieldsType": "FieldsV1", "time": "2026-01-02T03:04:05Z", "fieldsV1": parsed,
 		})
 	}

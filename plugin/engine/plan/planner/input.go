@@ -80,6 +80,8 @@ type Input struct {
 	KeepsEdits bool
 	// Unrecorded has the objects that killed runs may have written. A change without another author is then no edit.
 	Unrecorded sets.Set[object.Ref]
+	// EarlierCounts has the replicas that workloads had before a failed run added their autoscalers.
+	EarlierCounts map[object.Ref]int64
 	// Replaceable has objects of any kind that are replaced if the server refuses their update.
 	Replaceable sets.Set[object.Ref]
 	// RestoredHooks has those of Objects that belong to hooks, each as its hook wrote it last. No record lists them.

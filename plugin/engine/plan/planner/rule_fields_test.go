@@ -15,6 +15,8 @@ func TestRulesThatLeaveFields(t *testing.T) {
 	const autoscaler = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: a, namespace: shop}, " +
 		"spec: {maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}}}"
 	ours := map[string]string{"tazuna/Apply": ownsCount}
+	scaled := map[string]string{"kube-controller-manager/Update/scale": ownsCount}
+	hadSix := []change{func(s *subject) { s.earlierCount = fields.Value{V: int64(6), OK: true} }}
 	size := func(n string) string { return "spec: {resources: {requests: {storage: " + n + "}}}" }
 	const keepsSize = "leave .spec.resources.requests.storage; remark"
 	withRules := func(text string) []change { return []change{func(s *subject) { s.planner.Rules = ruleSet(t, text) }} }
@@ -28,6 +30,18 @@ func TestRulesThatLeaveFields(t *testing.T) {
 		"a departing autoscaler": {
 			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 2}", live: "spec: {replicas: 5}",
 			given: []change{func(s *subject) { s.losesAutoscaler = true }}, want: "overrule",
+		},
+		"the count from before a failed run": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 1}", owners: scaled,
+			given: hadSix, want: "overrule; send .spec.replicas=6",
+		},
+		"that count is still there": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 6}",
+			given: hadSix, want: "leave .spec.replicas",
+		},
+		"a person has scaled during the run": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 9}",
+			owners: map[string]string{"kubectl/Update/scale": ownsCount}, given: hadSix, want: "leave .spec.replicas",
 		},
 		"the files hand the count over": {
 			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {}", applied: "spec: {replicas: 3}", live: "spec: {replicas: 3}",

@@ -31,6 +31,8 @@ func leaveReplicas(ctx context.Context, s *subject) (objectDecision, error) {
 	desired := fields.Lookup(c.desired, p)
 	live := fields.Lookup(c.live, p)
 	switch {
+	case s.earlierCount.OK && !s.scaled:
+		return restoreCount(s, live), nil
 	case s.Strategy.ReplicasOnCreation != nil:
 		return objectDecision{leave(p)}, nil
 	case !desired.OK && !live.OK:
@@ -51,6 +53,19 @@ func leaveReplicas(ctx context.Context, s *subject) (objectDecision, error) {
 		return objectDecision{overruleAutoscaler}, nil
 	}
 	return checkAutoscalerRead(s, leaveOtherCount(), err)
+}
+
+// restoreCount returns to the count from before a failed run. The recorded one may be lower, because of an edit by hand. A
+// count that a person has set since stays.
+func restoreCount(s *subject, live fields.Value) objectDecision {
+	own := s.comparison.ownership
+	count := compare.Finding{Path: replicasPath()}
+	isByOthers := len(own.Others(count)) > 0 && !isOwnedByAutoscaler(own)
+	if isByOthers || object.Equal(live.V, s.earlierCount.V) {
+		return objectDecision{leave(count.Path)}
+	}
+	edits := []fields.Edit{{Path: count.Path, To: s.earlierCount}}
+	return objectDecision{overruleAutoscaler, edit(edits, edits)}
 }
 
 // isCountHandedOver reports whether an autoscaler has taken over a count that the last apply had set. It may do so between

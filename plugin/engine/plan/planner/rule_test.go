@@ -25,7 +25,7 @@ type ruleCase struct {
 	rule                   objectRule
 	kind                   string
 	desired, applied, live string
-	// owners maps MANAGER/OPERATION to its fields. others are further live objects.
+	// owners maps MANAGER/OPERATION[/SUBRESOURCE] to its fields. others are further live objects.
 	owners map[string]string
 	others string
 	// given sets further facts.
