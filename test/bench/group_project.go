@@ -34,15 +34,18 @@ spec:
 
 // project measures how the cost of a tazuna.yaml grows with its manifests.
 func (w *testbed) project(t *table) error {
-	return steps(
-		func() error { return w.compareProjects(t, "near", 0) },
-		func() error { return w.keepOneImage(t, fmt.Sprint("near0-", largeProject)) },
-		func() error { return w.compareProjects(t, "slow", slowProjectDelay) },
-	)
-}
-
-func (w *testbed) compareProjects(t *table, prefix string, delay time.Duration) error {
-	return t.addMedians(func(t *table, round int) error { return w.installProjects(t, fmt.Sprint(prefix, round), delay) })
+	near := func(medians *table, round int) error {
+		prefix := fmt.Sprint("near", round)
+		if err := w.installProjects(medians, prefix, 0); err != nil || round > 0 {
+			return err
+		}
+		// After further rounds, other projects have so many records that a run no longer lists them.
+		return w.keepOneImage(t, fmt.Sprint(prefix, "-", largeProject))
+	}
+	slow := func(medians *table, round int) error {
+		return w.installProjects(medians, fmt.Sprint("slow", round), slowProjectDelay)
+	}
+	return steps(func() error { return t.addMedians(near) }, func() error { return t.addMedians(slow) })
 }
 
 func (w *testbed) installProjects(t *table, prefix string, delay time.Duration) error {
