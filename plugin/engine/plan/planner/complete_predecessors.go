@@ -92,12 +92,12 @@ func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.R
 	return out
 }
 
-// findRenamedReferences maps ConfigMaps and Secrets to the similar name that a changed object has
+// findRenamedReferences maps ConfigMaps and Secrets to the similar name that a changed object of another kind has
 // in their place now. The object with that name isn't desired.
 func findRenamedReferences(desired []*plan.Object, configs map[object.Ref]*plan.Object) map[object.Ref]object.Ref {
 	out := map[object.Ref]object.Ref{}
 	for _, o := range desired {
-		if len(configs) == 0 || o.Ref.Namespace == "" || len(o.Differences) == 0 {
+		if len(configs) == 0 || o.Ref.Namespace == "" || isConfig(o.Ref) || len(o.Differences) == 0 {
 			continue
 		}
 		for _, c := range (report.Object{Before: o.Diff.Before, After: o.Diff.After}).Changes() {

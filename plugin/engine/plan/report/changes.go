@@ -62,11 +62,15 @@ func (p Path) stable() Path {
 	return p
 }
 
+// usualIDSize keeps most IDs on the stack while they are built.
+const usualIDSize = 128
+
 // id is the same for equal paths.
 func (p Path) id() string {
-	var text []byte
+	text := make([]byte, 0, usualIDSize)
 	for _, s := range p {
-		text = strconv.AppendBool(strconv.AppendQuote(text, s.Name), s.IsItem)
+		text = strconv.AppendBool(strconv.AppendInt(text, int64(len(s.Name)), 10), s.IsItem)
+		text = append(text, s.Name...)
 	}
 	return string(text)
 }
@@ -124,13 +128,15 @@ type assignment struct {
 }
 
 func newChangeIndex(changes []Change) *changeIndex {
-	x := &changeIndex{at: map[string][]*Change{}, below: map[string][]*Change{}, assigned: map[assignment]bool{}}
+	x := &changeIndex{at: make(map[string][]*Change, len(changes)), below: map[string][]*Change{}, assigned: map[assignment]bool{}}
 	for i := range changes {
 		c := &changes[i]
 		path := c.Path.stable()
-		x.at[path.id()] = append(x.at[path.id()], c)
+		id := path.id()
+		x.at[id] = append(x.at[id], c)
 		for n := range path {
-			x.below[path[:n].id()] = append(x.below[path[:n].id()], c)
+			parent := path[:n].id()
+			x.below[parent] = append(x.below[parent], c)
 		}
 		if c.ItemKey != "" { // the plan removes the item with the old name
 			old := c.Path[:len(c.Path)-1].with(Step{Name: fmt.Sprint(c.Before.V), IsItem: true}).stable()

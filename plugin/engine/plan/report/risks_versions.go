@@ -32,8 +32,11 @@ func (c Change) LowersVersion() bool {
 // isLowerVersion only compares the numbers that both versions have. A suffix such as -alpine is no pre-release.
 func isLowerVersion(pattern *regexp.Regexp, before, after string) bool {
 	old := pattern.FindStringSubmatch(before)
+	if old == nil {
+		return false
+	}
 	next := pattern.FindStringSubmatch(after)
-	if old == nil || next == nil || old[1] != next[1] {
+	if next == nil || old[1] != next[1] {
 		return false
 	}
 	oldNumbers := parseNumbers(old[2])
