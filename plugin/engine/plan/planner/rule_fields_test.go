@@ -43,6 +43,22 @@ func TestRulesThatLeaveFields(t *testing.T) {
 			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 9}",
 			owners: map[string]string{"kubectl/Update/scale": ownsCount}, given: hadSix, want: "leave .spec.replicas",
 		},
+		"an autoscaler has raised it": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 9}", owners: scaled,
+			given: hadSix, want: "overrule; send .spec.replicas=6",
+		},
+		"a higher count without a manager": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {}", live: "spec: {replicas: 9}",
+			given: hadSix, want: "leave .spec.replicas",
+		},
+		"a lower count without a manager": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {}", live: "spec: {replicas: 1}",
+			given: hadSix, want: "overrule; send .spec.replicas=6",
+		},
+		"a stop without a manager": {
+			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {replicas: 3}", live: "spec: {replicas: 0}",
+			given: hadSix, want: "leave .spec.replicas",
+		},
 		"the files hand the count over": {
 			rule: leaveReplicas, kind: deploymentKind, desired: "spec: {}", applied: "spec: {replicas: 3}", live: "spec: {replicas: 3}",
 			owners: ours, others: autoscaler, want: "exempt .spec.replicas; note; send .spec.replicas=3",

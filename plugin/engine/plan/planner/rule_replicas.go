@@ -56,15 +56,18 @@ func leaveReplicas(ctx context.Context, s *subject) (objectDecision, error) {
 }
 
 // restoreCount returns to the count from before a failed run. The recorded one may be lower, because of an edit by hand. A
-// count that a person has set since stays.
+// count that a person has set since stays. One without a manager may be a person's, so it is neither cut nor raised from zero.
 func restoreCount(s *subject, live fields.Value) objectDecision {
 	own := s.comparison.ownership
-	count := compare.Finding{Path: replicasPath()}
-	isByOthers := len(own.Others(count)) > 0 && !isOwnedByAutoscaler(own)
-	if isByOthers || object.Equal(live.V, s.earlierCount.V) {
-		return objectDecision{leave(count.Path)}
+	p := replicasPath()
+	count, _ := live.V.(int64)
+	earlier, _ := s.earlierCount.V.(int64)
+	isByOthers := len(own.Others(compare.Finding{Path: p})) > 0 && !isOwnedByAutoscaler(own)
+	mayBeByHand := !hasCountManager(own) && (count > earlier || count == 0)
+	if isByOthers || mayBeByHand || count == earlier {
+		return objectDecision{leave(p)}
 	}
-	edits := []fields.Edit{{Path: count.Path, To: s.earlierCount}}
+	edits := []fields.Edit{{Path: p, To: s.earlierCount}}
 	return objectDecision{overruleAutoscaler, edit(edits, edits)}
 }
 
@@ -75,8 +78,7 @@ func isCountHandedOver(c *comparison) bool {
 	return fields.Lookup(c.applied, p).OK && isOwnedByAutoscaler(c.ownership) && !compare.Holds(c.ownership.Owned(), p)
 }
 
-// leaveUnownedReplicas leaves a count without a manager if an autoscaler explains it. After a workload was scaled
-// to zero, the server records no manager for any count from the scale subresource.
+// leaveUnownedReplicas leaves a count without a manager if an autoscaler explains it.
 func leaveUnownedReplicas(ctx context.Context, s *subject) (objectDecision, error) {
 	c := s.comparison
 	p := replicasPath()
@@ -84,10 +86,9 @@ func leaveUnownedReplicas(ctx context.Context, s *subject) (objectDecision, erro
 	if !hasCount || object.Equal(fields.Lookup(c.desired, p).V, count) {
 		return nil, nil
 	}
-	hasManager := compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p)
 	// Files gain a count when they give up their autoscaler, which exists until the run prunes it.
 	isNewInFiles := c.applied != nil && !fields.Lookup(c.applied, p).OK
-	if hasManager || (isNewInFiles && count > 0) {
+	if hasCountManager(c.ownership) || (isNewInFiles && count > 0) {
 		return nil, nil
 	}
 	isAutoscaled, err := s.run.pods.IsAutoscaledTo(ctx, s.Ref, count)
@@ -131,6 +132,12 @@ func checkAutoscalerRead(s *subject, d objectDecision, err error) (objectDecisio
 		d = append(d, remark(newSkippedCheck("which workloads in namespace "+s.Ref.Namespace+" have an autoscaler, because "+denial)))
 	}
 	return d, nil
+}
+
+// hasCountManager reports whether the count has an author. If the files have never set one, or the workload was scaled to zero,
+// the server records no manager for any count from the scale subresource.
+func hasCountManager(own compare.Ownership) bool {
+	return compare.Holds(own.OwnedOrAdopted().Union(own.Theirs()), replicasPath())
 }
 
 func isOwnedByAutoscaler(own compare.Ownership) bool {
