@@ -126,14 +126,29 @@ func (m *life) checkTokens(end outcome) {
 			live = fields.TextAt(u.Object, "data", "token")
 		}
 	}
-	for _, pod := range m.listLive(m.t, "", "pods") {
-		app := pod.GetLabels()["app"]
-		if pod.GetDeletionTimestamp() != nil || (app != "mailer" && !strings.HasPrefix(app, "web")) {
-			continue
-		}
+	for _, pod := range m.awaitTokenReaders() {
 		m.tokens[pod.GetUID()] = cmp.Or(m.tokens[pod.GetUID()], live)
 		require.True(m.t, end.code != 0 || m.tokens[pod.GetUID()] == live, "Pod %s has an old token:\n%s", pod.GetName(), end.text)
 	}
+}
+
+// awaitTokenReaders returns the Pods that read the token. It first waits for those of deleted Deployments to terminate,
+// since Kubernetes deletes them in the background.
+func (m *life) awaitTokenReaders() (readers []unstructured.Unstructured) {
+	require.EventuallyWithT(m.t, func(t *assert.CollectT) {
+		var names []string
+		for _, w := range m.listWorkloads() {
+			names = append(names, w.GetName())
+		}
+		readers = nil
+		for _, pod := range m.listLive(m.t, "", "pods") {
+			if app := pod.GetLabels()["app"]; pod.GetDeletionTimestamp() == nil && (app == "mailer" || strings.HasPrefix(app, "web")) {
+				assert.Contains(t, names, app, "Pod %s outlives its Deployment", pod.GetName())
+				readers = append(readers, pod)
+			}
+		}
+	}, 30*time.Second, 200*time.Millisecond)
+	return readers
 }
 
 func (m *life) undo(bad release) {
